@@ -86,6 +86,8 @@ export interface ClientAction extends CallerFields, ActionDetails {
     | 'take-snapshot'
     | 'transfer-leadership'
     | 'settle-key'
+    | 'reconcile'
+    | 'resume'
     | 'open-account'
     | 'update-account'
     | 'force-transfer'

@@ -105,7 +105,7 @@ export const LOG_MEANINGS: Readonly<Record<LogEvent, string>> = {
   waiting:
     'The node cannot [bootstrap or join](../operating/runbook.md#a-new-cluster-does-not-bootstrap) yet. `waits` lists what it is waiting for.',
   'configuration-differs':
-    'The setting `key` is `ours` on this node, but `theirs` on the node `about`. Make their `cluster` sections equal.',
+    'The setting `key` is `ours` on this node, but `theirs` on the node `about`. Make their `cluster` sections equal. For `restoredFrom` or `paused`, restore both from the same source, with the same options.',
   stranger:
     'During bootstrap or a join, the node `about` proved incompatible, for `reason`. Check the peer addresses and its data directory.',
   composed: 'All initial members agreed on their configuration, and this node created the cluster `clusterId`.',

@@ -1,5 +1,6 @@
 // Authorizes the privileged account operations of one submit stream, and records them in the audit log.
 
+import { PAUSED_DETAIL } from '#model/pause.js';
 import { byteStringOf, decodeAccountOutcome, type WireRefusal, type WireResult } from '#protocol';
 import type { AccountRequest } from '../../consensus/vocabulary/accounts.ts';
 import type { ActionDetails, ClientAction, LogRpc } from '../events.ts';
@@ -70,13 +71,13 @@ function needsAdminText(operation: PrivilegedOperation, { who, onBehalfOf, role 
     : `${operation.action} needs the role admin; '${onBehalfOf}' has the role ${role}${proxy}`;
 }
 
-/** The outcome to audit, or `undefined` if nothing was written and the client retries on another node. */
+/** The outcome to audit, or `undefined` if nothing was written and the client retries by itself. */
 function outcomeOf(result: WireResult): Outcome | undefined {
   const duplicate = result.duplicate === true ? { duplicate: true } : {};
   if (result.kind !== 'refused') return { outcome: 'done', offset: result.offset, ...duplicate };
   const { code, outcome, offset, decline } = result;
   if (outcome === 'unknown') return { outcome, reason: code };
-  if (code === 'NOT_LEADER' || code === 'SHUTTING_DOWN') return undefined;
+  if (code === 'NOT_LEADER' || code === 'SHUTTING_DOWN' || result.detail === PAUSED_DETAIL) return undefined;
   if (code === 'FORBIDDEN') return { outcome: 'forbidden' };
   if (code !== 'DECLINED') return { outcome: 'refused', reason: code };
   return { outcome: 'declined', reason: decline?.reason ?? code, ...(offset === undefined ? {} : { offset }), ...duplicate };

@@ -17,7 +17,8 @@ type AuditedResponse =
 
 interface AuditedCall {
   readonly act: ClientAction['act'];
-  readonly decodeRequest: (request: Buffer) => ActionDetails;
+  /** The request may override `act`. */
+  readonly decodeRequest: (request: Buffer) => ActionDetails & Partial<Pick<ClientAction, 'act'>>;
   readonly decodeResponse: (response: Buffer) => AuditedResponse;
 }
 
@@ -49,7 +50,10 @@ const AUDITED_CALLS: Partial<Record<keyof typeof client.ledgerService, AuditedCa
   },
   resolve: {
     act: 'settle-key',
-    decodeRequest: (request) => ({ partition: client.decodeResolveRequest(request).partition }),
+    decodeRequest: (request) => {
+      const { partition, key } = client.decodeResolveRequest(request);
+      return client.isResumeKey(key.bytes) ? { act: 'resume', partition } : { partition };
+    },
     decodeResponse: (response) => client.decodeResolveResponse(response).answer,
   },
   readEntries: {
@@ -165,6 +169,8 @@ function outcomeOf(answer: AuditedResponse): CallOutcome | undefined {
     case 'members-refused':
       return { outcome: 'refused', reason: `${answer.code}: ${answer.detail}` };
     case 'refused':
+      // Every client retries throughout the pause.
+      if (answer.detail === client.PAUSED_DETAIL) return undefined;
       if (answer.code === 'NOT_LEADER' || answer.code === 'SHUTTING_DOWN') return undefined;
       return { outcome: answer.outcome === 'unknown' ? 'unknown' : 'refused', reason: answer.code };
   }

@@ -43,6 +43,11 @@ export class CallRights {
     return denied && { kind: 'refused', code: 'FORBIDDEN', outcome: 'none', ...denied };
   }
 
+  /** Logs a submit stream that is exempt from the pause, because its transactions do not show that. */
+  auditExemption(partition: number): void {
+    if (this.isReconciling) this.#log({ kind: 'client-acted', act: 'reconcile', ...this.caller, partition, outcome: 'begun' });
+  }
+
   /** Returns `answer`, and logs it if it is FORBIDDEN. */
   audited<Answer extends { readonly kind: string }>(answer: Answer): Answer {
     const { code, detail = '' } = answer as Partial<Refusal>;

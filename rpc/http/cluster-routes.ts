@@ -101,6 +101,7 @@ const PartitionStatus = z
     term: integer,
     committed: integer.optional().describe('The last committed offset. Absent without a quorum.'),
     restoredOffset: integer.optional().describe('In a restored cluster, the offset up to which the log equals that of its source.'),
+    paused: z.boolean().optional().describe('True from a paused restore until `ledgerline resume`, and otherwise absent.'),
     blocked: z.enum(['no-space', 'not-acknowledged']).optional().describe('Why the leader cannot commit.'),
     digestIndex: integer,
     joint: z.object({ outgoing: ids, voters: ids }).optional(),

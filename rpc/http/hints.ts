@@ -6,6 +6,7 @@ import {
   COMPACTED_ATTEMPT_HINT,
   EARLIER_ATTEMPT,
   isInvalidRefund,
+  isPauseError,
   keyReusedHint,
   NEW_ATTEMPT,
   TOPPED_UP_HINT,
@@ -110,7 +111,7 @@ function generalHint(error: LedgerlineError, partition: number): string | undefi
     case 'OVERLOADED':
     case 'ABORTED':
     case 'CLOSED':
-      return RETRY_READ;
+      return isPauseError(error) ? undefined : RETRY_READ;
     default:
       return undefined;
   }

@@ -8,6 +8,7 @@ import { lagOf, warningsOf } from '../../shared/status/concerns.ts';
 import { blockedText } from '../../shared/status/fitness.ts';
 import { keyFetchText, votersWithAllKeys } from '../../shared/status/key-copies.ts';
 import { withoutQuorum } from '../../shared/status/lost-entries.ts';
+import { PAUSE_REMEDY, pauseText } from '../../shared/status/pause.ts';
 import { pendingFeatures } from '../../shared/status/pending-upgrade.ts';
 import { bytesAmount } from '../../shared/units.ts';
 import { parseInteger } from '../common/client-settings.ts';
@@ -62,25 +63,28 @@ export function exceededThresholds(status: ClusterStatus, maxima: { readonly lag
  * `{cluster, acknowledge, partitions, attention}`, where a partition is
  * `{partition, leader, term, committed, digestIndex, joint, keyCopies, nodes}`.
  * Unknown or absent values are `null`. `archive`, `clocks`, `blocked`, `isCutOff`, `isLinkStalled`, `unfit`,
- * `brokenLinks`, `restoredOffset`, `isUpgradePending` and `clusterFormat` are present only when they apply.
+ * `brokenLinks`, `restoredOffset`, `paused`, `isUpgradePending` and `clusterFormat` are present only when they apply.
  */
 export function statusJson(status: ClusterStatus, warnings = warningsOf(status)): unknown {
   return {
     cluster: status.cluster,
     acknowledge: status.acknowledge,
-    partitions: status.partitions.map(({ partition, leader, term, committed, restoredOffset, blocked, digestIndex, joint, nodes }) => ({
-      partition,
-      leader: leader === '' ? null : leader,
-      term,
-      committed: committed ?? null,
-      ...(restoredOffset === undefined ? {} : { restoredOffset }),
-      ...(blocked === undefined ? {} : { blocked }),
-      digestIndex,
-      joint: joint ?? null,
-      keyCopies: votersWithAllKeys({ leader, nodes }).length,
-      ...partitionArchiveJson(nodes),
-      nodes: nodes.map((node) => nodeJson(node, nodes)),
-    })),
+    partitions: status.partitions.map(
+      ({ partition, leader, term, committed, restoredOffset, paused, blocked, digestIndex, joint, nodes }) => ({
+        partition,
+        leader: leader === '' ? null : leader,
+        term,
+        committed: committed ?? null,
+        ...(restoredOffset === undefined ? {} : { restoredOffset }),
+        ...(paused && { paused }),
+        ...(blocked === undefined ? {} : { blocked }),
+        digestIndex,
+        joint: joint ?? null,
+        keyCopies: votersWithAllKeys({ leader, nodes }).length,
+        ...partitionArchiveJson(nodes),
+        nodes: nodes.map((node) => nodeJson(node, nodes)),
+      }),
+    ),
     ...(status.clocks === undefined ? {} : { clocks: status.clocks }),
     ...(status.isUpgradePending ? { isUpgradePending: true, clusterFormat: status.clusterFormat } : {}),
     attention: warnings,
@@ -115,6 +119,8 @@ function nodeJson(node: NodeStatus, nodes: readonly NodeStatus[]): unknown {
 
 export function statusText(status: ClusterStatus, warnings = warningsOf(status)): string {
   const lines = [`cluster ${status.cluster}${versionText(status)}`, ...unprotectedText(status)];
+  const pause = pauseText(status);
+  if (pause !== undefined) lines.push(`PAUSED: ${pause}: ${PAUSE_REMEDY}`);
   // Not part of `warningsOf`, because a rolling restart waits for `--check` to pass.
   if (status.isUpgradePending)
     lines.push(`upgrade not finalized: rollback is possible, and ${pendingFeatures(status)} need \`ledgerline upgrade finalize\``);

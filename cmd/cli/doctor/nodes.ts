@@ -1,6 +1,7 @@
 // The node checks of a cluster: reachability, peer connectivity, commit progress, fitness, lag and fault tolerance.
 import type { ClusterStatus, NodeStatus } from '@ledgerline/client';
 import { ADDRESS_REMEDY, blockedText, fitnessProblems, isAvailable, unfitText } from '../../shared/status/fitness.ts';
+import { PAUSE_REMEDY, pauseText } from '../../shared/status/pause.ts';
 import { voterFindings } from './configuration.ts';
 import { type Finding, fail, orOk, warn } from './finding.ts';
 import type { Cluster } from './subjects.ts';
@@ -58,6 +59,8 @@ export function leaderFindings({ status }: Pick<Cluster, 'status'>): readonly Fi
     const causes = [...new Set(partitions.map(blockedText))].join('; ');
     if (partitions.length > 0) found.push(fail(`nothing commits in ${listed(partitions)}: ${causes}`, BLOCKED_REMEDIES[reason]));
   }
+  const pause = pauseText(status);
+  if (pause !== undefined) found.push(warn(pause, `${PAUSE_REMEDY}: ${RUNBOOK}#the-cluster-is-paused`));
   return orOk(found, 'every partition has a leader, and commits');
 }
 

@@ -33,7 +33,7 @@ export function PartitionsCard({ status, selected }: { readonly status: ClusterS
   return (
     <Card title="Partitions">
       <Table label="Partitions" columns={['Partition', 'State', 'Leader', '>Term', '>Committed offset', '>Highest lag']}>
-        {status.partitions.map(({ partition, leader, term, committed, blocked, nodes }) => (
+        {status.partitions.map(({ partition, leader, term, committed, blocked, paused, nodes }) => (
           <tr key={partition} class={partition === selected ? 'selected-partition' : undefined}>
             <td>
               <a href={linkTo('cluster', { partition })} aria-current={partition === selected}>
@@ -43,6 +43,8 @@ export function PartitionsCard({ status, selected }: { readonly status: ClusterS
             <td>
               {committed === undefined || blocked !== undefined ? (
                 <Badge tone="bad">{blocked === undefined ? 'Unavailable' : 'Writes blocked'}</Badge>
+              ) : paused ? (
+                <Badge tone="bad">Paused</Badge>
               ) : (
                 'Available'
               )}

@@ -4,6 +4,7 @@ import type { ClusterStatus, NodeStatus } from '@ledgerline/client';
 import { type Concern, canBecomeLeader, concernsOf } from '../../shared/status/concerns.ts';
 import { blockedText, isAvailable, isLasting } from '../../shared/status/fitness.ts';
 import { withoutQuorum } from '../../shared/status/lost-entries.ts';
+import { PAUSE_REMEDY, pauseText } from '../../shared/status/pause.ts';
 
 /** An older status proves nothing. It allows for the poll interval and the timeouts of unreachable nodes. */
 export const STALE_MS = 8_000;
@@ -57,7 +58,9 @@ function healthOfSample({ status, previous }: StatusSample): Health {
   const leaderless = partitions.filter(({ committed }) => committed === undefined);
   const blocked = partitions.filter((partition) => partition.blocked !== undefined);
   const quorums = partitions.map((partition) => quorumOf(partition, previous));
+  const pause = pauseText(status);
   const problems = new Set([
+    ...(pause === undefined ? [] : [`${pause}: ${PAUSE_REMEDY}`]),
     ...(leaderless.length > 0 ? [withoutQuorum(leaderless)] : []),
     ...blocked.map((one) => `partition ${one.partition} commits nothing: ${blockedText(one)}`),
     ...concerns.map(({ message }) => message),
@@ -81,6 +84,7 @@ function healthOfSample({ status, previous }: StatusSample): Health {
   }
   if (blocked.length > 0) return health('critical', `writes blocked${where(blocked)}`);
   if (concerns.some(({ topic }) => CRITICAL.includes(topic))) return health('critical', 'data at risk');
+  if (pause !== undefined) return health('degraded', `paused${where(partitions.filter(({ paused }) => paused))}`);
   const canLose = Math.min(...quorums.map((quorum) => quorum.canLose));
   return health(problems.size > 0 ? 'degraded' : 'healthy', `can lose ${canLose === 0 ? 'none' : canLose}`);
 }

@@ -42,6 +42,11 @@ export const PARTITION_GAUGES: readonly PartitionGauge[] = [
     help: '0 if this node is unfit for a reason that keeps it from serving current data, else 1.',
     read: ({ status }) => Number(consequencesOf(status.unfit?.reason).canServe),
   },
+  {
+    name: 'ledgerline_paused',
+    help: '1 while the partition is paused after a restore, as far as this node has applied the log.',
+    read: ({ status }) => Number(status.pause === 'paused'),
+  },
   { name: 'ledgerline_term', help: 'Current Raft term on this node.', read: ({ status }) => status.term },
   {
     name: 'ledgerline_applied_offset',

@@ -10,6 +10,8 @@ export const AUDIT_EVENTS: Meanings<ClientAction['act']> = {
   'transfer-leadership': 'A request to make another node the leader.',
   'finalize-upgrade': 'A request to [finalize an upgrade](../operating/upgrade.md#finalize).',
   'take-snapshot': 'A request for a snapshot.',
+  reconcile: 'A client with the option `reconcile` has begun to submit to `partition`.',
+  resume: 'The pause of `partition` was ended at `offset`.',
   'settle-key': 'An idempotency key was resolved at `offset`.',
   'open-account': 'The opening of an `account` that may go below zero.',
   'update-account': 'A change of the `min`, `max` or `status` of an `account`.',

@@ -41,7 +41,7 @@ export function auditedOf(event: string, fields: Fields): Audited | undefined {
   }
 }
 
-const CHANGES: readonly unknown[] = ['change-members', 'transfer-leadership', 'take-snapshot', 'finalize-upgrade'];
+const CHANGES: readonly unknown[] = ['resume', 'change-members', 'transfer-leadership', 'take-snapshot', 'finalize-upgrade'];
 const ACCOUNT_ACTS: readonly unknown[] = [
   'open-account',
   'update-account',

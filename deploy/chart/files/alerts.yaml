@@ -17,6 +17,14 @@ groups:
         annotations:
           summary: "{{ $labels.job }}: partition {{ $labels.partition }} cannot commit, although {{ $labels.node }} is its leader"
           description: "Disks or links are stalled. `ledgerline status` shows which: docs/operating/runbook.md#nothing-commits"
+      # A follower may not have applied the end of the pause yet.
+      - alert: LedgerlinePaused
+        expr: max by (job) (ledgerline_paused and ledgerline_is_leader == 1) > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.job }}: the cluster is paused after a restore, and refuses writes"
+          description: "Reconcile it, then run `ledgerline resume`: docs/operating/runbook.md#the-cluster-is-paused"
       # Nodes of earlier releases report only a full disk.
       - alert: LedgerlineMajorityUnfit
         expr: >-

@@ -1,0 +1,12 @@
+// Describes the pause of a restored cluster. It is not a concern, because rollouts wait for `status --check` to pass.
+import type { ClusterStatus } from '@ledgerline/client';
+
+export const PAUSE_REMEDY = 'reconcile the lost transactions, then run `ledgerline resume`';
+
+/** `undefined` if no partition is paused. */
+export function pauseText({ partitions }: ClusterStatus): string | undefined {
+  const paused = partitions.filter((one) => one.paused).map(({ partition }) => partition);
+  if (paused.length === 0) return undefined;
+  const where = paused.length === partitions.length ? '' : ` in partition ${paused.join(', ')}`;
+  return `the cluster is paused after a restore${where}, and refuses writes and scoped reads`;
+}
