@@ -24,6 +24,7 @@ import { NODE_BUGS } from './node-bugs.ts';
 import { OPERATION_BUGS } from './operation-bugs.ts';
 import { OVERLOAD_BUGS } from './overload-bugs.ts';
 import { PACK_BUGS } from './pack-bugs.ts';
+import { PAUSE_BUGS } from './pause-bugs.ts';
 import { RAFT_BUGS } from './raft-bugs.ts';
 import { REFUND_BUGS } from './refund-bugs.ts';
 import { REGRESSION_BUGS } from './regression-bugs.ts';
@@ -65,6 +66,7 @@ export const BANK: readonly PlantedBug[] = [
   OPERATION_BUGS,
   needing(['key-transfers', 'no-accounts'], KEY_TRANSFER_BUGS),
   OVERLOAD_BUGS,
+  PAUSE_BUGS,
   REPLACES_BUGS,
   REGRESSION_BUGS,
 ].flatMap((bugs) => Object.entries<Bug>(bugs).map(([name, bug]) => ({ name, ...bug })));

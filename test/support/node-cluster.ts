@@ -23,6 +23,7 @@ import type { PeerMessage } from '../../consensus/vocabulary/messages.ts';
 import type { RaftTiming } from '../../consensus/vocabulary/raft-timing.ts';
 import type { Delta, Genesis, NodeId, Refusal, Submission, SubmitResult } from '../../consensus/vocabulary/types.ts';
 import type { RunKeyIndexOptions } from '../../log/keys/run-key-index.ts';
+import { resumeKeyIdOf } from '../../rpc/protocol/envelope.ts';
 import { testDigest } from './entries.ts';
 import { HostKeys } from './host-keys.ts';
 import { MemoryLog } from './memory-log.ts';
@@ -30,7 +31,7 @@ import { MemorySnapshots, TestState, testStateStore } from './memory-stores.ts';
 import { VirtualTime } from './virtual-time.ts';
 
 const LIMITS = { transactionBytesMax: 4096, locksMax: 8, lockRows: 64, recentKeys: 10_000 };
-type GenesisChoices = Partial<Pick<Genesis, 'acknowledge' | 'partitions' | 'limits'>>;
+type GenesisChoices = Partial<Pick<Genesis, 'acknowledge' | 'partitions' | 'limits' | 'paused'>>;
 const utf8 = (text: string) => new Uint8Array(Buffer.from(text));
 
 /** A node's storage for one partition. */
@@ -199,6 +200,7 @@ export class TestCluster {
       prober: this.proberOf(host),
       peerRequests: this.#requestsOf(host),
       chainDigest: testDigest,
+      resumeKeyId: resumeKeyIdOf(this.#genesis.clusterId),
       deltasOf: (transaction) => (transaction[0] === TRANSACTION_TAG ? deltasOf(transaction) : deltasFrom(transaction)),
       space,
       storage: this.storage,

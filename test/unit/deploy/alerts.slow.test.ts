@@ -75,6 +75,14 @@ type Case = readonly [metric: string, well: string, ill: string, ...steady: stri
 const CASES: Readonly<Record<string, Case>> = {
   LedgerlineNoLeader: ['ledgerline_has_leader{partition="1"}', '1x120', '1 0x119'],
   LedgerlineNothingCommits: ['ledgerline_outage{why="not-acknowledged"}', '_x120', '1x120'],
+  LedgerlinePaused: [
+    'ledgerline_paused{node="n1"}',
+    '0x120',
+    '1x120',
+    'ledgerline_is_leader{node="n1"} 1',
+    'ledgerline_paused{node="n2"} 1',
+    'ledgerline_is_leader{node="n2"} 0',
+  ],
   LedgerlineMajorityUnfit: ['ledgerline_can_serve{node="n1"}', '1x114 0 1x4', '1 0x119', ...ONE_OF_THREE_UNFIT],
   LedgerlineNodeUnfit: [
     'ledgerline_unfit_seconds{reason="stalled-disk"}',

@@ -44,7 +44,7 @@ const RETRIED: Readonly<Record<string, Failure>> = {
   'foreign-502': respond(502, '<html>Bad gateway</html>', { 'retry-after': 'soon' }),
 };
 
-const FINAL = { INVALID: 400, FORBIDDEN: 403, NOT_FOUND: 404, TOO_LATE: 409, KEY_EXPIRED: 409, FUTURE_CODE: 422 };
+const FINAL = { INVALID: 400, FORBIDDEN: 403, NOT_FOUND: 404, TOO_LATE: 409, KEY_EXPIRED: 409, WOULD_DECLINE: 409, FUTURE_CODE: 422 };
 
 const REFUSED_KEYS = {
   'non-ascii-key': ['@rent-Müller', '@rent-Möller'],

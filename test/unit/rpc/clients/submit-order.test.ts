@@ -13,6 +13,7 @@ for (const [code, outcome, rest] of [
   ['NO_SPACE', 'none', 'NO_SPACE none'],
   ['NOT_LEADER', 'none', 'NOT_LEADER none'],
   ['LEADERSHIP_LOST', 'unknown', 'NOT_LEADER none'],
+  ['WOULD_DECLINE', 'none', 'OVERLOADED none'],
   ['CONFLICT', 'none', 'committed'],
 ] as const) {
   test(`after ${code}, the rest of the message is ${rest}, and the next message is admitted`, async (t) => {
