@@ -213,8 +213,8 @@ export const ACCOUNT_BUGS = {
   'hold-usable-at-its-expiry': {
     story: 'A hold can be captured in the very millisecond in which it expires.',
     file: HOLD_RULES,
-    find: 'return isDue(held, timestamp) ?',
-    replace: 'return isDue(held, timestamp - 1) ?',
+    find: 'return countsAsExpired(held, context) ?',
+    replace: 'return isDue(held, context.timestamp - 1) ?',
     simulator: ['accounts'],
     needs: ['cards', 'no-refunds'],
   },

@@ -201,7 +201,7 @@ export const CARD_BUGS = {
   'late-clearing-loses-to-the-expiry': {
     story: 'A late clearing is declined while the hold is due, but its expiry is not yet logged.',
     file: HOLD_RULES,
-    find: ': isDue(found, context.timestamp));',
+    find: ': countsAsExpired(found, context));',
     replace: ': false);',
     simulator: ['accounts'],
   },
