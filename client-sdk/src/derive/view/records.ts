@@ -118,6 +118,7 @@ interface Failure {
   readonly at: string;
   readonly message: string;
   readonly code?: ErrorCode | undefined;
+  readonly restoredOffset?: number | undefined;
   readonly partition?: number | undefined;
   readonly offset?: number | undefined;
   readonly type?: string | undefined;
@@ -139,7 +140,7 @@ function failureOf(error: unknown): Omit<Failure, 'at'> {
     return { message: recordedMessageOf(cause), partition, offset, type };
   }
   return LedgerlineError.is(error)
-    ? { message: error.message, code: error.code, offset: error.offset }
+    ? { message: error.message, code: error.code, offset: error.offset, restoredOffset: error.restoredOffset }
     : { message: recordedMessageOf(error) };
 }
 
@@ -150,8 +151,9 @@ export async function readBuildStatus(records: Records, label: string): Promise<
   const progress = decode<Progress>(text);
   const callers = await listCallers(records);
   if (failure === undefined || failure.at !== (text ?? '')) return { progress, failure: undefined, callers };
-  const { code, message, offset } = failure;
-  const error = code === undefined ? new StoppedError(label, failure, message) : new LedgerlineError(code, message, { offset });
+  const { code, message, offset, restoredOffset } = failure;
+  const error =
+    code === undefined ? new StoppedError(label, failure, message) : new LedgerlineError(code, message, { offset, restoredOffset });
   return { progress, failure: error, callers };
 }
 
