@@ -1,12 +1,12 @@
-// The ancestry that a node reports: it comes from the data directory or from peers, and is stored again wherever a copy
-// is missing (docs/internals/restores.md).
+// The ancestry that a node reports: it comes from the data directory, peers or the archive, and is stored again
+// wherever a copy is missing (docs/internals/restores.md).
 import type { Disk } from '../../consensus/ports/disk.ts';
 import type { Timers } from '../../consensus/ports/timers.ts';
 import { messageOf } from '../../consensus/vocabulary/message-of.ts';
 import { type Ancestry, mergeAncestries } from '../../log/format/ancestry.ts';
 import { type AncestryOwner, decodeAncestry, encodeAncestry, readAncestry, writeAncestry } from '../../log/identity/ancestry-file.ts';
 
-/** The interval between requests doubles up to the maximum. No peer has the ancestry of an earlier release's restore. */
+/** The interval between requests doubles up to the maximum. After an earlier release's restore, they never end. */
 const ASK_MS_MIN = 1_000;
 const ASK_MS_MAX = 60_000;
 
@@ -18,6 +18,12 @@ interface Options {
 }
 
 type Offers = readonly (string | undefined)[];
+
+/** Neither function rejects. */
+interface Sources {
+  readonly peers: () => Promise<Offers>;
+  readonly archive: () => Promise<Ancestry>;
+}
 
 export class NodeAncestry {
   readonly #options: Options;
@@ -49,14 +55,14 @@ export class NodeAncestry {
     await writeAncestry(disk, path, this.#text).catch((error: unknown) => log('ancestry-not-saved', { error: messageOf(error) }));
   }
 
-  /** If the cluster was restored, asks the peers in the background until this node has the ancestry. */
-  fetchIfMissing(owner: AncestryOwner, ask: () => Promise<Offers>, retryMs = ASK_MS_MIN): void {
+  /** If the cluster was restored, asks the sources in the background until this node has the ancestry. */
+  fetchIfMissing(owner: AncestryOwner, sources: Sources, retryMs = ASK_MS_MIN): void {
     if (owner.restoredFrom === undefined || this.#current.length > 0) return;
-    // Neither `ask` nor `load` rejects.
-    void ask().then(async (offers) => {
+    void sources.peers().then(async (offers) => {
       await this.load(owner, offers);
+      if (this.#current.length === 0) await this.load(owner, [encodeAncestry(await sources.archive(), owner)]);
       if (this.#isClosed) return;
-      this.#cancelTimer = this.#options.timers.after(retryMs, () => this.fetchIfMissing(owner, ask, Math.min(2 * retryMs, ASK_MS_MAX)));
+      this.#cancelTimer = this.#options.timers.after(retryMs, () => this.fetchIfMissing(owner, sources, Math.min(2 * retryMs, ASK_MS_MAX)));
     });
   }
 

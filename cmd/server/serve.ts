@@ -529,7 +529,10 @@ async function startNode(
   node = started;
   opened.push(() => closeWithTimeout(() => started.close(), NODE_CLOSE_MS));
   peers.serve(servers.peer, started);
-  formed.ancestry.fetchIfMissing(genesis, () => formingDriver.askAncestry(started.membersView().members.filter((one) => one.id !== id)));
+  formed.ancestry.fetchIfMissing(genesis, {
+    peers: () => formingDriver.askAncestry(started.membersView().members.filter((one) => one.id !== id)),
+    archive: async () => archive?.storedAncestry() ?? [],
+  });
   archive?.start(started);
   // The last upload must not use up the time for flushing the log.
   opened.push(() => archive?.close().then(() => context.deadline.restart()));

@@ -90,6 +90,13 @@ export class NodeArchive {
     this.#pacer = new PackPacer(timers);
   }
 
+  /** The ancestry in the configured archive. Empty if that cannot be read, which the archiver reports. */
+  async storedAncestry(): Promise<Ancestry> {
+    const own = this.#options.config.archive;
+    const archive = own && (await this.#connections.openOwn(own).catch(() => undefined));
+    return archive?.identity.ancestry ?? [];
+  }
+
   /** See `NodeOptions.archiveOf`. */
   readonly archiveOf = (partition: number): PartitionArchive => {
     const { config, genesis } = this.#options;
