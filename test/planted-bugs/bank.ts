@@ -3,6 +3,7 @@
 
 import { type Need, seedsWith } from '../simulation/traits.ts';
 import { ACCOUNT_BUGS } from './account-bugs.ts';
+import { ANCESTRY_BUGS } from './ancestry-bugs.ts';
 import { ARCHIVE_LOSS_BUGS } from './archive-loss-bugs.ts';
 import { ARCHIVER_BUGS } from './archiver-bugs.ts';
 import { BOOKKEEPING_BUGS } from './bookkeeping-bugs.ts';
@@ -56,6 +57,7 @@ export const BANK: readonly PlantedBug[] = [
   needing(['cards', 'no-grants', 'no-refunds'], CARD_BUGS),
   needing(['grants'], GRANT_BUGS),
   SCOPED_READ_BUGS,
+  ANCESTRY_BUGS,
   needing(['transfer-groups'], GROUP_BUGS),
   needing(['scoped-tails'], SCOPED_TAIL_BUGS),
   needing(['packs'], PACK_BUGS),

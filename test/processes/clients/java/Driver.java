@@ -133,6 +133,7 @@ public final class Driver {
           .put("message", e.getMessage()).put("key", e.key()).put("partition", e.partition()).put("code", e.code())
           .put("hint", e.hint()).put("offset", e.offset()).put("retryable", e.retryable())
           .put("paidKey", e.code().equals("ALREADY_PAID") ? Driver.<String>invoke(e, "paidKey") : null)
+          .put("restoredOffset", e.code().equals("OTHER_HISTORY") ? Driver.<Long>invoke(e, "restoredOffset") : null)
           .put("reason", e instanceof DeclinedException declined ? declined.reason() : null);
     } catch (RuntimeException e) {
       String kind = e instanceof IllegalArgumentException ? "Error" : "Crash";

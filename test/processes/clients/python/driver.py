@@ -87,6 +87,7 @@ def outcome(result):
         names = ("key", "partition", "code", "hint", "reason", "offset", "retryable")
         fields = {name: getattr(error, name, None) for name in names} | {"serialized": serialized}
         fields["paidKey"] = getattr(error, "paid_key", None)
+        fields["restoredOffset"] = getattr(error, "restored_offset", None)
         return {"error": {"kind": type(error).__name__.removeprefix("Ledgerline"), "message": str(error), **fields}}
     if isinstance(result, BaseException):
         kinds = {

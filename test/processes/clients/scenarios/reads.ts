@@ -25,8 +25,8 @@ const TAIL = { method: 'tail', args: { account: '@shop', count: 4 } };
 const TAILED = { items: [{ type: 'ledgerline.account.open' }, ...KEYS] };
 const SEPARATORS = '💶\u2028a\u2029b\u0085c';
 
-function problemEvent(status: number, code: string): Fault {
-  const text = `retry: 10\n\n: heartbeat\n\nevent: problem\ndata: ${JSON.stringify(problemDocument(status, code))}\n\n`;
+function problemEvent(status: number, code: string, fields = {}): Fault {
+  const text = `retry: 10\n\n: heartbeat\n\nevent: problem\ndata: ${JSON.stringify({ ...problemDocument(status, code), ...fields })}\n\n`;
   return respond(200, text, { 'content-type': 'text/event-stream; charset=utf-8' });
 }
 
@@ -177,6 +177,17 @@ export const READ_SCENARIOS: readonly Scenario[] = [
       ],
     }),
   ),
+  {
+    name: 'tail-restored-offset',
+    steps: [{ restoredOffset: 0 }, { restoredOffset: 15 }, {}].flatMap((fields) =>
+      [problem(409, 'OTHER_HISTORY', {}, fields), problemEvent(409, 'OTHER_HISTORY', fields)].map((fault) => ({
+        ...TAIL,
+        args: { account: '@shop', count: 1 },
+        faults: [fault],
+        error: { kind: FAILED, code: 'OTHER_HISTORY', restoredOffset: null, ...fields },
+      })),
+    ),
+  },
   ...Object.entries({ FORBIDDEN: 403, COMPACTED: 410, OTHER_HISTORY: 409, WRONG_CLUSTER: 503 }).map(([code, status]) => ({
     name: `tail-${code.toLowerCase().replace('_', '-')}`,
     steps: [problem(status, code), problemEvent(status, code)].map((fault) => ({

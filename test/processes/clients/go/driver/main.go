@@ -281,14 +281,17 @@ func report(value any, err error) object {
 		}
 	}
 	// The driver must also compile with the first release, which has neither ErrAlreadyPaid nor PaidKey.
-	var newer struct{ Kind, PaidKey string }
+	var newer struct {
+		Kind, PaidKey  string
+		RestoredOffset *int64
+	}
 	if must(&newer, json.Unmarshal([]byte(serialized), &newer)).Kind == "already paid" {
 		kind += "AlreadyPaid"
 	}
 	return object{"error": object{
 		"kind": cmp.Or(kind, "Error"), "message": e.Error(), "key": e.Key, "partition": e.Partition, "code": e.Code,
 		"hint": e.Hint, "reason": e.Reason, "offset": e.Offset, "retryable": e.Retryable, "serialized": serialized,
-		"paidKey": newer.PaidKey,
+		"paidKey": newer.PaidKey, "restoredOffset": newer.RestoredOffset,
 	}}
 }
 
