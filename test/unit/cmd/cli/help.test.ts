@@ -11,7 +11,7 @@ const SECTIONS = [
   'SQL and webhooks: mirror webhook',
   'Running a cluster: deploy serve gateway status health members can-stop transfer-leader upgrade',
   'Security and auditing: certs grants audit receipt',
-  'Backup and recovery: backup restore snapshot log',
+  'Backup and recovery: backup restore reconcile resume snapshot log',
   'Diagnostics and testing: doctor debug chaos',
 ];
 
@@ -62,8 +62,8 @@ describe('ledgerline --help', () => {
   test("lists the connection options after a command's own", async () => {
     const tls = '--tls-ca --tls-certificate --tls-key --tls-passphrase-file';
     for (const [line, expected] of [
-      ['transfer', `--url --only-given-addresses --timeout --config ${tls}`],
-      ['doctor', `--url --only-given-addresses --timeout ${tls}`],
+      ['transfer', `--url --only-given-addresses --timeout --config --reconcile ${tls}`],
+      ['doctor', `--url --only-given-addresses --timeout --reconcile ${tls}`],
       ['gateway token list', undefined],
     ] as const) {
       const [own = '', connection] = (await commandInProcess([...line.split(' '), '--help'])).out.split('\nConnection options:\n');
