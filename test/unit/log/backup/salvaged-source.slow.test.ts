@@ -244,14 +244,16 @@ describe('the majority', () => {
     const raft = new SmallRaft();
     raft.appendMembership({ voters: ['n2', 'n3'], outgoing: ['n1'], learners: [] });
     assert.equal(await missingWith(raft, ['n2', 'n3']), 'perhaps');
-    assert.equal(await missingWith(raft, ['n1', 'n2']), 'perhaps');
+    assert.equal(await missingWith(raft, ['n1']), 'perhaps');
+    assert.equal(await missingWith(raft, ['n1', 'n2']), 'nothing', 'half of a set is in each of its majorities');
     assert.equal(await missingWith(raft, NODES), 'nothing');
   });
 
   test('excludes learners and removed nodes, although their logs are used', async () => {
     const raft = new SmallRaft();
     raft.appendMembership({ voters: ['n1', 'n2'], outgoing: [], learners: ['n3'] });
-    assert.equal(await missingWith(raft, ['n2', 'n3']), 'perhaps');
+    assert.equal(await missingWith(raft, ['n3']), 'perhaps');
+    assert.equal(await missingWith(raft, ['n2']), 'nothing');
     assert.equal(await missingWith(raft, ['n1', 'n2']), 'nothing');
     raft.appendMembership({ voters: ['n1'], outgoing: [], learners: [] });
     assert.equal(await missingWith(raft, ['n2', 'n3']), 'perhaps');

@@ -1,0 +1,105 @@
+// For tests of `ledgerline reconcile`: a paused cluster restored from a source, the parsed report, and the operator's
+// loop of `--apply` and resubmission.
+import assert from 'node:assert/strict';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { type ConnectOptions, Ledgerline } from '@ledgerline/client';
+import { runRestore } from '../../cmd/cli/backup/restore.ts';
+import { DevCluster, type DevClusterOptions } from '../../cmd/testkit/dev-cluster.ts';
+import { type CleanupScope, commandsOf, READY_MS, ready } from './processes.ts';
+
+export interface Report {
+  readonly code: number | null;
+  readonly transactions: readonly {
+    readonly key: unknown;
+    readonly offset: number;
+    readonly kind: string;
+    readonly result: string;
+    readonly action?: string;
+    readonly difference?: string;
+    readonly warning?: string;
+  }[];
+  readonly partitions: readonly {
+    readonly resubmitThrough: number;
+    readonly unapplied: readonly { readonly change: string }[];
+    readonly added: { readonly count: number };
+  }[];
+  readonly next: { readonly step: string; readonly text: string };
+}
+
+/** A committed request in the records of a service. */
+export interface Recorded {
+  readonly partition: number;
+  readonly offset: number;
+  resubmit(): Promise<unknown>;
+}
+
+/** Starts one node. It marks nothing, so that fixtures can be its source, and it does not wait for a fence. */
+export async function restorePaused(
+  scope: CleanupScope,
+  source: string,
+  { to, ...options }: Partial<DevClusterOptions> & { readonly to?: readonly string[] } = {},
+): Promise<{ readonly cluster: DevCluster; readonly notes: string }> {
+  const directory = await mkdtemp(join(tmpdir(), 'ledgerline-test-'));
+  const cluster = await DevCluster.prepare({ nodes: 1, partitions: 1, basePort: 0, ...options, directory });
+  scope.after(async () => {
+    await cluster.stop('SIGKILL');
+    await rm(directory, { recursive: true, force: true });
+  });
+  const notes: string[] = [];
+  const streams = { out: () => {}, err: (text: string) => void notes.push(text) };
+  const context = { env: {}, streams, signal: AbortSignal.timeout(READY_MS), isTerminal: false };
+  await runRestore({ dir: source, config: cluster.configFile('n1'), to, isPaused: true }, context);
+  cluster.startNode('n1');
+  await ready(cluster);
+  return { cluster, notes: notes.join('') };
+}
+
+/** The client may also write during the pause. */
+export async function connectTo(scope: CleanupScope, cluster: DevCluster, options: ConnectOptions = {}): Promise<Ledgerline> {
+  const deadlines = { deadlineMs: READY_MS, defaultDeadlineMs: READY_MS };
+  const ledger = await Ledgerline.connect(cluster.url, { ...deadlines, reconcile: true, ...cluster.connectTls, ...options });
+  scope.after(() => ledger.close());
+  return ledger;
+}
+
+export async function saveBackup(cluster: DevCluster, target: string, ...flags: string[]): Promise<string> {
+  await commandsOf(cluster).json('backup', 'save', target, ...flags);
+  return target;
+}
+
+export async function reconcile(cluster: DevCluster, ...args: string[]): Promise<Report> {
+  const { code, out, err } = await commandsOf(cluster).run('reconcile', ...args, '-o', 'json');
+  assert.notEqual(out, '', err);
+  return { ...JSON.parse(out), code };
+}
+
+/** Follows the next steps while they ask for resubmission. Returns the report of each run. */
+export async function reconcileFully(cluster: DevCluster, args: readonly string[], records: readonly Recorded[]): Promise<Report[]> {
+  const pending = new Set(records);
+  const reports: Report[] = [];
+  for (;;) {
+    const report = await reconcile(cluster, ...args, '--apply');
+    reports.push(report);
+    if (report.next.step !== 'resubmit') return reports;
+    const due = [...pending].filter(({ partition, offset }) => offset <= (report.partitions[partition - 1]?.resubmitThrough ?? 0));
+    assert.notEqual(due.length, 0, report.next.text);
+    for (const record of due) {
+      await record.resubmit();
+      pending.delete(record);
+    }
+  }
+}
+
+/** The accounts and grants of all partitions. */
+export async function booksOf(ledger: Ledgerline): Promise<unknown[]> {
+  const books: unknown[] = [];
+  for (let partition = 1; partition <= ledger.partitions; partition++) {
+    const accounts = ledger.accounts({ partition });
+    for await (const { id, debits, credits, heldDebits, min, max, status, metadata } of accounts.list())
+      books.push({ partition, id, debits, credits, heldDebits, min, max, status, metadata });
+    books.push(await accounts.grants());
+  }
+  return books;
+}
