@@ -135,13 +135,13 @@ export class Comparison {
     if (match === undefined || isUnpaid(match)) {
       for (const one of postedOf(transaction.row).mutations()) if (one.kind === 'hold') this.#excludedHolds.add(one.hold.id);
     }
-    return match === undefined ? VOID : { result: 'excluded', newOffset: match.offset };
+    const newOffset = match?.offset ?? (isExpiry(transaction) ? this.#compareExpiry(transaction).newOffset : undefined);
+    return newOffset === undefined ? VOID : { result: 'excluded', newOffset };
   }
 
   #compare(transaction: LoggedTransaction, match: Match | undefined): Verdict {
     const { kind, row } = transaction;
-    const isExpiry = kind === 'expiry' || (kind === 'hold' && hasSubstituteKey(transaction));
-    if (isExpiry && (match === undefined || !isUnpaid(match))) return this.#compareExpiry(transaction);
+    if (isExpiry(transaction) && (match === undefined || !isUnpaid(match))) return this.#compareExpiry(transaction);
     if (match !== undefined) {
       const difference = differenceOf(transaction, match);
       return difference === undefined
@@ -228,6 +228,11 @@ export class Comparison {
 }
 
 type Match = Restored & { readonly isSubstitute?: true };
+
+/** Includes the release that an earlier reconciliation has made in place of one. */
+function isExpiry(transaction: LoggedTransaction): boolean {
+  return transaction.kind === 'expiry' || (transaction.kind === 'hold' && hasSubstituteKey(transaction));
+}
 
 function differenceOf(transaction: LoggedTransaction, match: Match): string | undefined {
   if (isUnpaid(transaction)) return isUnpaid(match) ? undefined : 'it had no effect, but its key has now committed';
