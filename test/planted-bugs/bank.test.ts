@@ -53,7 +53,7 @@ describe('what unit tests catch', { concurrency: 2 }, () => {
     test(`${bug.name}: ${bug.story}`, async () => {
       const [, file = '', fails = ''] = /^(.*?): (.*)$/.exec(bug.unit) ?? [];
       // The certificate tests also need the CLI.
-      const copied = file.startsWith('unit/') ? ['cmd', `test/${file.split('/').slice(0, 2).join('/')}`] : ['cmd', 'test/conformance'];
+      const copied = ['cmd', file.startsWith('conformance/') ? 'test/conformance' : `test/${file.split('/').slice(0, 2).join('/')}`];
       // The tests of restores build their archives with the helpers of the log's tests.
       if (file.startsWith('unit/cmd/')) copied.push('test/unit/log');
       await withBug(bug, { copied }, (root) => checkFails({ root, file, name: fails }));

@@ -27,6 +27,7 @@ import { OVERLOAD_BUGS } from './overload-bugs.ts';
 import { PACK_BUGS } from './pack-bugs.ts';
 import { PAUSE_BUGS } from './pause-bugs.ts';
 import { RAFT_BUGS } from './raft-bugs.ts';
+import { RECONCILE_BUGS } from './reconcile-bugs.ts';
 import { REFUND_BUGS } from './refund-bugs.ts';
 import { REGRESSION_BUGS } from './regression-bugs.ts';
 import { REPLACES_BUGS } from './replaces-bugs.ts';
@@ -63,6 +64,7 @@ export const BANK: readonly PlantedBug[] = [
   needing(['packs'], PACK_BUGS),
   needing(['permanent-faults', 'no-accounts'], FITNESS_BUGS),
   FENCING_BUGS,
+  RECONCILE_BUGS,
   BUNDLE_BUGS,
   needing(['refunds'], REFUND_BUGS),
   OPERATION_BUGS,

@@ -1,0 +1,53 @@
+// Bugs that make `ledgerline reconcile` write in the wrong order or without need, or report success too early.
+import type { Bug } from './bug.ts';
+
+const COMPARISON = 'cmd/cli/reconcile/comparison.js';
+const NEXT_STEP = 'cmd/cli/reconcile/next-step.js';
+const TEST = 'processes/restore/reconcile';
+const ORDER = `${TEST}: a revocation waits for the payments before it, and a sweep for the expiry before it`;
+const DIFFERENCE = `${TEST}: a difference fails the command and stops later changes, until it is excluded`;
+
+export const RECONCILE_BUGS = {
+  'revocation-overtakes-a-payment': {
+    story: '`--apply` repeats a revocation before the lost payment that preceded it.',
+    file: COMPARISON,
+    find: "verdict.action === 'resubmit' || ",
+    replace: '',
+    unit: ORDER,
+  },
+  'sweep-overtakes-an-expiry': {
+    story: 'Services may resubmit past a hold that is not released yet, so a sweep moves less.',
+    file: 'cmd/cli/reconcile/summary.js',
+    find: "verdict.action !== 'resubmit'",
+    replace: "verdict.action !== 'resubmit' && verdict.action !== 'release'",
+    unit: ORDER,
+  },
+  'freeze-overtakes-a-difference': {
+    story: '`--apply` continues past a difference, and can block its correction.',
+    file: COMPARISON,
+    find: " || verdict.result === 'differs'",
+    replace: '',
+    unit: DIFFERENCE,
+  },
+  'missing-payment-exits-with-0': {
+    story: 'The command succeeds although a transaction is missing.',
+    file: NEXT_STEP,
+    find: 'counts.missing > 0',
+    replace: 'false',
+    unit: ORDER,
+  },
+  'difference-exits-with-0': {
+    story: 'The command succeeds although a payment has moved another amount.',
+    file: NEXT_STEP,
+    find: 'counts.differs > 0',
+    replace: 'false',
+    unit: DIFFERENCE,
+  },
+  'archive-exits-with-0': {
+    story: 'The command succeeds with a source that can lack the last seconds.',
+    file: NEXT_STEP,
+    find: 'EXIT.inconclusive',
+    replace: 'EXIT.ok',
+    unit: `${TEST}-sources: only sources that intersect every quorum exit with 0, and none is changed`,
+  },
+} as const satisfies Readonly<Record<string, Bug>>;
