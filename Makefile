@@ -31,7 +31,7 @@ LONG_FORMS := sim model planted-bugs exhaustive crash-states bit-sweep power-cut
   soak replacement-test upgrade-test bad-clients-test console-test archive-test package-test kubernetes-test \
   planted-bugs chaos-planted-bugs chaos-service bench bench-peers bench-transfers bench-archive bench-growth \
   bench-clients bench-log bench-storage bench-webhook bank chaos-bank strangers chaos crash views replacement packages console-million \
-  bench-mirror bench-aged bench-refunds bench-overload release compose-test systemd-test upgrade-keys-test
+  bench-mirror bench-aged bench-refunds bench-reconcile bench-overload release compose-test systemd-test upgrade-keys-test
 
 ### First steps
 
@@ -318,6 +318,10 @@ bench-webhook: build
 ## PAYMENTS=20000 sizes each measurement. SHORT=1 is a smoke test
 bench-refunds: build
 	@$(NODE) build/test/bench/refunds.js $(if $(SHORT),--short) $(if $(ONLY),--only $(ONLY)) $(if $(PAYMENTS),--payments $(PAYMENTS))
+
+## The time and memory of ledgerline reconcile, also with a tenth: TRANSACTIONS=1000000
+bench-reconcile: build
+	@$(NODE) build/test/bench/reconcile.js $(if $(TRANSACTIONS),--transactions $(TRANSACTIONS))
 
 ## An old ledger on a slow disk under overload, beside 0.6.0: ONLY=steady,resend,overload,bulk
 ## BUILDS=0.6.0,current,old-client (the SDK of 0.6.0) NODES=3. SHORT=1 is a smoke test
