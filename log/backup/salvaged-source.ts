@@ -330,7 +330,7 @@ function mayHaveHeld({ directory, log, storage, snapshots }: PartitionCopy, hist
 }
 
 /**
- * Half of the voters suffice, because the others are no majority: they can neither commit nor change the voters. A joint
+ * Half of the voters suffice, because the others alone can neither commit nor change the voters. A joint
  * configuration needs half of both sets, because either set may have committed alone, before or after it.
  */
 function intersectsEveryQuorum({ voters, outgoing }: Membership, whole: readonly NodeId[]): boolean {

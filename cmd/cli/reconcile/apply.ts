@@ -48,7 +48,7 @@ class Applier implements AsyncDisposable {
   readonly #partition: number;
   /** By caller. The empty name is the operator. */
   readonly #ledgers = new Map<string, Ledgerline>();
-  /** Where the log ends if nobody else has written since the pause was last checked. */
+  /** Where the log ends if no other client has written since the pause was last checked. */
   #expectedOffset = -1;
 
   constructor(plan: Plan, client: ClientContext) {

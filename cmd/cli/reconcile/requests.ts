@@ -1,4 +1,4 @@
-// Rebuilds the request of an administrative transaction from its effects. The content hash in the log tells which
+// Rebuilds the request of an administrative transaction from its effects. The content hash in the log shows which
 // candidate was sent. Only that one may use the original key, or a retry of the original would get KEY_REUSED.
 import { equalBytes } from '#model/bytes.js';
 import { encodeAccountOperations, encodeAnnotations, type WireAccountOperation, type WireAnnotations } from '#protocol';

@@ -107,7 +107,7 @@ function withRecordedProof(salvaged: SalvagedHistory, directories: readonly Salv
 }
 
 /**
- * Equal indexes and terms imply equal logs up to the fork (Raft §5.3), and the timestamp tells clones apart. The chain
+ * Equal indexes and terms imply equal logs up to the fork (Raft §5.3), and the timestamp separates clones. The chain
  * digests would not do, because a recovery target can split the entry.
  */
 async function checkSameHistory(old: OldLog, fork: number, { ledger, signal }: ClientContext): Promise<void> {
