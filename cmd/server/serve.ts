@@ -262,6 +262,17 @@ async function serve(config: ServerConfig, context: ServeContext): Promise<void>
   });
   log('serving', { cluster: genesis.clusterId, incarnation: directory.identity.incarnation, partitions: genesis.partitions });
   await untilAborted(AbortSignal.any([signal, removed.signal]));
+  await prepareToStop(node, { config, directory, removed }, context);
+}
+
+/** Leaves the cluster if the pod is no longer needed, and transfers leadership. */
+async function prepareToStop(
+  node: Node,
+  { config, directory, removed }: Pick<StartupState, 'config' | 'directory'> & { readonly removed: AbortController },
+  context: ServeContext,
+): Promise<void> {
+  const { log, signal, metrics } = context;
+  const { pod } = config;
   log('stopping');
   metrics?.stopping();
   if (pod !== undefined) {
