@@ -241,7 +241,7 @@ systemd-test: build pack build/release-package-e106efe build/release-package-6f3
 	@bash test/rigs/systemd.sh up build/packages/ledgerline-[0-9]*.tgz build/release-package-*/*.tgz && \
 	  trap 'bash test/rigs/systemd.sh down' EXIT && \
 	  bash test/rigs/systemd.sh run $(NODE) --test-reporter=spec build/test/processes/systemd/site.js && \
-	  bash test/rigs/systemd.sh run $(NODE) --test-reporter=spec build/test/processes/systemd/restores.js
+	  bash test/rigs/systemd.sh run $(NODE) --test-reporter=spec build/test/processes/systemd/restores.scenario.js
 
 # The package of a released commit, built with its own dependencies.
 build/release-package-%:

@@ -177,7 +177,7 @@ function feeds(inputs: Inputs): Service[] {
       ? ['webhook', 'run', name, '--to', webhook.to, '--from', webhook.from, '--secret-file', `${directory}/${name}.secret`]
       : ['mirror', 'run'];
     if (feed.rewind) command.push('--rewind');
-    // The rows that a mirror sets aside show what to resubmit.
+    // The lost rows of a mirror show what to resubmit.
     const runsInRestore = isPaused(site) && webhook === undefined && feed.rewind;
     const files = {
       ...unitFiles(inputs, ['ledgerline-feed@.service']),

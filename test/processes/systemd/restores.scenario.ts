@@ -40,6 +40,7 @@ import {
 } from './workstation.ts';
 
 const RELEASED = '0.6.0';
+const DRILLS = 'docs/operating/bundle-restore.md#drills';
 const NEW_KEY = `${INSTALL}#replace-the-archive-key`;
 /** The hold outlasts its capture, but not the restore. */
 const HOLD_MS = 30_000;
@@ -99,11 +100,11 @@ step(`a site of ${RELEASED} is restored with the values of that release, and doe
 
 step('a drill runs beside the live site, and refuses its directory and machines', () =>
   underPayments(async () => {
-    const page = new Page(`${RESTORE}#drills`);
+    const page = new Page(DRILLS);
     const describe = (host: string) =>
       writeFileSync(
         join(directory, 'drill.yaml'),
-        stringify({ ...feeds, ...yamlIn(`${RESTORE}#drills`), hosts: [host] }).replaceAll('acme-ledger', 'ledgerline'),
+        stringify({ ...feeds, ...yamlIn(DRILLS), hosts: [host] }).replaceAll('acme-ledger', 'ledgerline'),
       );
     const [init, values] = [page.next('ledgerline deploy init'), { d1: 'ops' }];
     describe('n1');
