@@ -182,7 +182,7 @@ step('after reconciliation, the bundles resume the cluster with every cent right
   paid.delete('pay:capture');
   for (const key of lostKeys) await resubmit(key, { path: 'transfers', body: { ...CHARGE, amount: '1' } });
   await shell.run(reconcile);
-  const archived = await shell.run('ssh n1 sudo sh n1/reconcile.sh s3://ledgerline/production-b', { exit: 1 });
+  const archived = await shell.run('ssh n1 sudo sh n1/reconcile.sh s3://ledgerline/production-b', { exit: 9 });
   assert.match(archived.out + archived.err, /records/);
 
   edit({ restore: { ...Object(site.restore), reconciled: true }, webhooks: { orders: { ...feeds.webhooks.orders, rewind: true } } });
