@@ -1,4 +1,5 @@
-// Bugs that let the installation of a bundle lift a revocation, or break one machine after another.
+// Bugs that let the installation of a bundle lift a revocation, end a pause early, fence in a drill, or
+// break one machine after another.
 import type { Bug } from './bug.ts';
 
 export const BUNDLE_BUGS = {
@@ -22,5 +23,19 @@ export const BUNDLE_BUGS = {
     find: ', ...this.#record?.unverified }',
     replace: ' }',
     unit: 'unit/deploy/site-install: a new problem of the node fails every run until it ends, and an earlier one does not',
+  },
+  'earlier-bundle-resumes': {
+    story: 'The reconciled bundle of an earlier restore ends the pause of a later one.',
+    file: 'cmd/cli/deploy/restore-pause.js',
+    find: 'resumes === recorded',
+    replace: 'resumes !== undefined',
+    unit: 'unit/deploy/site-restore: neither the bundle of an earlier restore nor the removal of restore ends a pause',
+  },
+  'bundled-drill-fences': {
+    story: 'A drill marks its source as replaced.',
+    file: 'cmd/cli/deploy/scripts.js',
+    find: 'markReplaced = isDrill ?',
+    replace: 'markReplaced = false ?',
+    unit: 'unit/deploy/site-restore: a drill records no ancestor, starts no feed, and never becomes production',
   },
 } as const satisfies Readonly<Record<string, Bug>>;

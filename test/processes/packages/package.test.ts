@@ -205,7 +205,8 @@ function startUnit(host: string): void {
 /** Follows docs/operating/first-install.md on three simulated machines, which share one installation of the package. */
 async function installByPage(): Promise<void> {
   const path = 'docs/operating/first-install.md';
-  const page = new Page(path);
+  // `make systemd-test` runs the rest.
+  const page = new Page(path, { before: '## Replace the archive key' });
   const shell = await OperatorShell.open(cleanups, {
     url: '',
     cwd: scratch,
