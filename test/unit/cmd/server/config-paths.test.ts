@@ -12,7 +12,7 @@ import { yamlIn } from '../../../support/page.ts';
 const TEXT = `
 node: { id: n1, data: node.data }
 cluster: { initialMembers: [{ id: n1, peer: "127.0.0.1:7501", client: "127.0.0.1:7401" }] }
-archive: { url: "file:///archive", keyFile: archive.keyFile }
+archive: { url: "file:///archive", keyFile: archive.keyFile, formerKeyFiles: [archive.formerKeyFiles.0] }
 history: { archives: [{ url: "file:///earlier", keyFile: history.archives.0.keyFile }] }
 tls: { ca: tls.ca, certificate: tls.certificate, key: tls.key, passphraseFile: tls.passphraseFile, revoked: tls.revoked }
 log: { file: log.file }
@@ -32,7 +32,7 @@ function pathKeys({ title, properties = {}, items }: Described, steps: readonly 
 
 test('a path in the file is relative to the file, and a path in a variable to the working directory', () => {
   const keys = pathKeys(z.toJSONSchema(schema, { io: 'input', unrepresentable: 'any' }) as Described);
-  assert.equal(keys.length, 10);
+  assert.equal(keys.length, 11);
   for (const overridden of keys) {
     const variables = Object.keys(CONFIG_VARIABLES).filter((name) => CONFIG_VARIABLES[name]?.join('.') === overridden);
     const config = parseConfig(TEXT, { file: '/etc/n1.yaml', env: Object.fromEntries(variables.map((name) => [name, overridden])) });
