@@ -80,7 +80,7 @@ export function serveError(error: unknown): unknown {
       'keep this directory and leave this node down: it may hold the last copy of acknowledged transactions. ' +
       `Give each of the other nodes ${LAST_DIRECTORY}. If there are none, ` +
       `compare \`ledgerline log dump DIR --payload\` with their log in every partition${earlier}. ` +
-      'Stop the services, and reconcile the transactions that the other nodes lack (docs/operating/restore.md#4-reconcile-the-services). ' +
+      'Stop the services, and reconcile the transactions that the other nodes lack (docs/operating/reconcile.md#without-a-pause). ' +
       `Then ${HOW_TO_REPLACE}`;
     return damage('OTHERS_ROLLED_BACK', hint);
   }

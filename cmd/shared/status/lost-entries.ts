@@ -24,7 +24,7 @@ export function lostEntries({ partition, nodes }: PartitionStatus): string[] {
     if (isCovered) return `${where}; the state is intact, because a snapshot covers them; only their history is lost`;
     return (
       `${where}. All nodes respond, so no repair is possible. Keep these disks, restore the newest backup as a new cluster ` +
-      '(ledgerline restore), and reconcile the later transactions (docs/operating/restore.md#4-reconcile-the-services); ' +
+      '(ledgerline restore --replace), and reconcile the later transactions (docs/operating/reconcile.md); ' +
       'ledgerline log dump shows the entries before and after the lost ones'
     );
   });

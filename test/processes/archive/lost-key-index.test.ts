@@ -65,7 +65,7 @@ test('a node without its key index is recovered from its directory and the archi
   await shell.run(page.next('ledgerline restore'), { values: { ...backup, 'node.yaml': next.configFile('n1') } });
   page.end();
 
-  const restored = await startNodes(cleanups, next);
+  const restored = await startNodes(cleanups, next, { reconcile: true });
   assert.equal(await restored.committedOffset(), archivedOffset + 5);
   const repeated = payments.of(1).filter(({ offset }) => offset % 100 === 0 || offset > archivedOffset);
   for (const payment of repeated) {

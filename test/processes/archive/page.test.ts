@@ -59,7 +59,7 @@ test('the documented commands save, verify and restore an archive and a backup',
   saving.end();
   verifying.end();
 
-  const steps = new Page(RESTORE, { from: '## 1. Stop the old cluster', before: '## Point-in-time recovery' });
+  const steps = new Page(RESTORE, { from: '## 1. Restore', before: '## Point-in-time recovery' });
   const data = { '/var/lib/ledgerline': cluster.dataDirectory('n1') };
   await shell.run(steps.next('sudo systemctl stop'), { on: 'n1' });
   await shell.run(steps.next('sudo mv'), { values: data });
@@ -71,6 +71,7 @@ test('the documented commands save, verify and restore an archive and a backup',
   await restoredShell.run(fromBackup, { values: { ...backup, 'node.yaml': restored.configFile('n1') } });
   await restoredShell.run(steps.next('sudo systemctl start'), { on: 'n1' });
   await restoredShell.repeat(steps.next('ledgerline status --check'));
+  await restoredShell.run(steps.next('ledgerline resume'));
   assert.match((await restoredShell.run(`ledgerline get ${bad.offset}`)).out, new RegExp(bad.key));
   await restored.stop('SIGKILL');
   steps.end();
@@ -84,7 +85,7 @@ test('the documented commands save, verify and restore an archive and a backup',
   for (const [command, target, end] of targets) {
     const next = await site.prepare(context);
     await shell.run(command, { values: { ...target, ...values, 'node.yaml': next.configFile('n1') } });
-    await new Payments(payments.of(1, end)).checkComplete(await startNodes(context, next));
+    await new Payments(payments.of(1, end)).checkComplete(await startNodes(context, next, { reconcile: true }));
     await next.stop('SIGKILL');
   }
   withTarget.end();

@@ -86,10 +86,10 @@ export class Site {
 }
 
 /** Starts all nodes, and returns a client once they are ready. */
-export async function startNodes(scope: CleanupScope, cluster: DevCluster): Promise<Ledgerline> {
+export async function startNodes(scope: CleanupScope, cluster: DevCluster, { reconcile = false } = {}): Promise<Ledgerline> {
   for (const id of cluster.ids()) cluster.startNode(id);
   await ready(cluster, { everyNode: true });
-  const ledger = await Ledgerline.connect(cluster.url, { deadlineMs: READY_MS, ...cluster.connectTls });
+  const ledger = await Ledgerline.connect(cluster.url, { deadlineMs: READY_MS, reconcile, ...cluster.connectTls });
   scope.after(() => ledger.close());
   return ledger;
 }

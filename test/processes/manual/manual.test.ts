@@ -127,8 +127,8 @@ test('runbook.md: the commands within the procedures show what the operator is t
   await check(offline);
 });
 
-test('restore.md: the key of a lost decline pays in the restored cluster, unless it is voided first', async (context) => {
-  const section = readPage('docs/operating/restore.md#4-reconcile-the-services');
+test('reconcile.md: the key of a lost decline pays in the restored cluster, unless it is voided first', async (context) => {
+  const section = readPage('docs/operating/reconcile.md#without-a-pause');
   const commandOf = (name: string) => new RegExp(`\`(ledgerline ${name} [^\`]+)`).exec(section)?.[1] ?? assert.fail(name);
   const pay = (ledger: Ledgerline, key: string) => ledger.accounts().transfer({ key, from: 'alice', to: 'shop', amount: 1200n });
   const cluster = await startCluster(context, { nodes: 1 });

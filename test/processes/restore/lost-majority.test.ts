@@ -162,7 +162,7 @@ test('after two of three machines are lost under load, the documented steps yiel
       `env ${shellLine(Object.entries(variablesFor(next)).map((pair) => pair.join('=')))} ${page.next('ledgerline status --check')}`,
     );
     page.end();
-    await using ledger = await Ledgerline.connect(next.url, { deadlineMs: READY_MS, ...next.connectTls });
+    await using ledger = await Ledgerline.connect(next.url, { deadlineMs: READY_MS, reconcile: true, ...next.connectTls });
     const { lastOffset, provenOffset } = saved;
     assert.equal(await ledger.committedOffset(), lastOffset);
     for (const key of payments.keys) {

@@ -76,7 +76,7 @@ test('point-in-time recovery excludes exactly the bad transactions', { timeout: 
     await ready(next, { everyNode: true });
   });
 
-  await using restored = await Ledgerline.connect(next.url, { deadlineMs: READY_MS, ...next.connectTls });
+  await using restored = await Ledgerline.connect(next.url, { deadlineMs: READY_MS, reconcile: true, ...next.connectTls });
   await context.test('the new cluster has offsets, state and keys as they were then', async () => {
     assert.equal(await restored.committedOffset(), lastGood);
     const keys: string[] = [];

@@ -26,10 +26,7 @@ describe('the errors of a node', () => {
     const mapped = serveError(new OthersRolledBackError('n2 has another entry 22', 22));
     assert.ok(mapped instanceof CommandError);
     assert.deepEqual([mapped.code, mapped.exit, mapped.message], ['OTHERS_ROLLED_BACK', EXIT.damage, 'n2 has another entry 22']);
-    assert.match(
-      mapped.hint,
-      /keep this directory.*log dump DIR --payload`.*also before entry 22.*#4-reconcile-the-services.*members replace/,
-    );
+    assert.match(mapped.hint, /keep this directory.*log dump DIR --payload`.*also before entry 22.*reconcile\.md.*members replace/);
   });
 
   test('the exit status indicates to a supervisor whether a restart may help', () => {

@@ -173,7 +173,7 @@ test('data without a valid copy on any node is reported once, with its location 
   const nodes = ['n1', 'n2', 'n3'].map((id) => nodeOf(id, damaged));
   const [words, ...others] = warningsOf(statusOf(nodes));
   assert.match(words ?? '', /^partition 1: no node has a good copy of entry 21 \(offset 20\): damaged on n1, n2, n3\. All nodes respond/);
-  assert.match(words ?? '', /ledgerline restore.*#4-reconcile-the-services/);
+  assert.match(words ?? '', /ledgerline restore.*reconcile\.md/);
   assert.deepEqual(others, [], 'nothing is being repaired');
   const covered = warningsOf(statusOf(nodes.map(({ id }) => nodeOf(id, { ...damaged, snapshotIndex: 21 }))));
   assert.match(covered.join(), /a snapshot covers them/);
