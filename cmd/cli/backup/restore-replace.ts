@@ -40,7 +40,7 @@ export async function fenceSource(args: RestoreArguments, { context, render }: O
   return replacement.mark();
 }
 
-/** The new cluster bootstraps only when all of its nodes are restored, so the last one also finds the location empty. */
+/** The new cluster bootstraps only when all its nodes are restored, so the last one also finds the location empty. */
 export async function checkNewArchive(
   { link, otherUrls = [], earlier }: CheckedSource,
   { config: { archive }, context, render }: ArchiveContext,
