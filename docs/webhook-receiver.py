@@ -38,6 +38,11 @@ def is_authentic(headers, body):
 def exists(rows, event):
     return db.execute(f"SELECT 1 FROM {rows}", event).fetchone() is not None
 
+def is_recorded(event, links):
+    if links:
+        return all(exists("links WHERE (target, kind, source) = (?, ?, ?)", link) for link in links)
+    return exists("orders WHERE (id, merchant, paid_by) = (:order, :merchant, :source)", event)
+
 def release_offset(event):
     """A restore reuses offsets. Older rows with this one belong to a lost transaction, so they get another name."""
     lost = "'lost ' || :source || ' ' || :time"
@@ -70,12 +75,16 @@ def apply(webhook_id, merchant, data):
     # The parts of a split payment share one id. A resubmission after a restore keeps it too, but has a later time.
     if exists("webhooks WHERE (id, merchant) = (:id, :merchant) AND time >= :time", event):
         return
+    kinds = "reverses", "partlyReverses", "reinstates"
+    links = [(f"{data['partition']}:{link['offset']}", kind, event["source"])
+             for kind in kinds for link in data.get(kind, [])]
+    # The earlier receiver stored no time, so only the offsets show that an event is a plain repeat.
+    if exists("webhooks WHERE (id, merchant) = (:id, :merchant) AND time ISNULL", event) and is_recorded(event, links):
+        return
     if not exists("webhooks WHERE source = :source AND time >= :time", event):
         release_offset(event)
-    for kind in "reverses", "partlyReverses", "reinstates":
-        for link in data.get(kind, []):
-            row = [f"{data['partition']}:{link['offset']}", kind, event["source"], data["offset"], event["time"]]
-            db.execute("INSERT OR IGNORE INTO links VALUES (?, ?, ?, ?, ?)", row)
+    for link in links:
+        db.execute("INSERT OR IGNORE INTO links VALUES (?, ?, ?, ?, ?)", [*link, data["offset"], event["time"]])
     # A returned fee or a reinstatement also credits the merchant, and inherits the tag.
     if cents and not data.get("partlyReverses") and not data.get("reinstates"):
         pay(event)

@@ -89,6 +89,15 @@ describe('the receiver of the page after a restore', { skip: needs('Python') }, 
     await has({ paid: 'A', review: 'A' });
   });
 
+  test('a repeat of an event that the earlier receiver has applied does not undo a later one', async (context) => {
+    const reinstated = `INSERT INTO webhooks VALUES ('refund-A', '${MERCHANT}'), ('failed', '${MERCHANT}');
+      INSERT INTO links VALUES ('1:2', 'reverses', '1:5', 5), ('1:5', 'reinstates', '1:6', 6)`;
+    const { pay, link, has } = await startReceiver(context, 'keyPrefix', `${EARLIER_DATABASE}; ${reinstated}`);
+    await pay(3, 'B');
+    await link(5, 'refund-A', 2);
+    await has({ paid: 'A' });
+  });
+
   for (const shift of [0, 1]) {
     test(`a database of the earlier receiver keeps its results if the events return ${shift} offsets later`, async (context) => {
       const { pay, link, has } = await startReceiver(context, 'keyPrefix', EARLIER_DATABASE);
