@@ -29,8 +29,12 @@ export async function refundSale(ledger: Ledgerline, { id, sale }: { id: string;
   try {
     await ledger.begin({ type, key }).release({ hold: of }).reverse({ of }).commit();
   } catch (error) {
-    if (!LedgerlineError.is(error) || error.code !== 'DECLINED') throw error;
-    if (error.reason !== 'HOLD_EXPIRED' && error.reason !== 'HOLD_RELEASED') throw error;
+    if (!LedgerlineError.is(error) || (error.code !== 'DECLINED' && error.code !== 'VOID')) throw error;
+    if (error.code === 'VOID') {
+      // A restore can turn the decline into a void, which has no reason.
+      const hold = await ledger.accounts().getHold(of);
+      if (hold?.state !== 'expired' && hold?.state !== 'released') throw error;
+    } else if (error.reason !== 'HOLD_EXPIRED' && error.reason !== 'HOLD_RELEASED') throw error;
     await ledger.accounts().reverse({ type, key: `${prefix}sale-refund1:${id}`, replaces: [key], of });
   }
 }

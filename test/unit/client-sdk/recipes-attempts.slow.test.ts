@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { chargeBack } from '../../../client-sdk/examples/recipes/card-authorisation.ts';
+import { refundSale } from '../../../client-sdk/examples/recipes/delayed-funds.ts';
 import { openDispute } from '../../../client-sdk/examples/recipes/disputes.ts';
 import { postLine } from '../../../client-sdk/examples/recipes/month-end-close.ts';
 import { topUp } from '../../../client-sdk/examples/recipes/wallet-top-up.ts';
@@ -30,4 +31,17 @@ test('the recipes skip a void attempt, and post nothing twice', async (t) => {
   assert.deepEqual(await postLine(accounts, 'file', { ...message, settledAt: new Date(1e12) }), { account: 'suspense', isLate: true });
   assert.deepEqual(await openDispute(ledger, { ...message, payment: 'p', fee: 1n }), { key: 'dispute1:7', isRefund: true });
   assert.equal(await ledger.committedOffset(), offset);
+});
+
+test('a refund whose first attempt is void is made once, and only after the hold has ended', async (t) => {
+  const { ledger, accounts } = await bankOf(t, { strict: 3 });
+  const [hold, refund] = ['sale:s', { id: '7', sale: 's' }];
+  const sale = ledger.begin({ type: 'sale.v1', key: hold }).transfer(PAY);
+  await sale.hold({ id: hold, from: PAY.to, to: 'bank', amount: PAY.amount }).commit();
+  await ledger.resolve('sale-refund0:7');
+  await assert.rejects(refundSale(ledger, refund), { code: 'VOID' });
+  const { offset } = await accounts.release({ key: 'release', hold });
+  await refundSale(ledger, refund);
+  await refundSale(ledger, refund);
+  assert.equal(await ledger.committedOffset(), offset + 1);
 });
