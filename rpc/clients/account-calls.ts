@@ -10,7 +10,7 @@ import { CallFailure } from './call-failure.ts';
 import type { CallReads } from './call-reads.ts';
 import type { CallRights } from './call-rights.ts';
 import { logReadBytes, negotiateProtocol, partitionOf } from './client-session.ts';
-import { pausedReadRefusal, resumeRefusal } from './paused-calls.ts';
+import { pausedKeyRefusal, pausedReadRefusal, resumeRefusal } from './paused-calls.ts';
 import type { ReadSource } from './read-handler.ts';
 import { checkNotRedirected } from './redirects.ts';
 
@@ -22,7 +22,7 @@ export async function lookUp(node: NodeService, request: Buffer, { schedulerOf }
   const serverHello = negotiateProtocol(node, hello);
   const service = partitionOf(node, partition);
   const found =
-    pausedReadRefusal(node, service, rights) ??
+    pausedKeyRefusal(node, service, rights) ??
     (await schedulerOf(partition, 'lookup')(LOOKUP_BYTES, () => service.lookup(envelopeKey(key))));
   const access = rights.scope === undefined || found.kind === 'refused' ? undefined : await checkKey(service, key, { scope: rights.scope });
   const answer = access?.kind === 'refused' ? access : found;
@@ -34,7 +34,7 @@ export async function resolve(node: NodeService, request: Buffer, rights: CallRi
   const serverHello = negotiateProtocol(node, hello);
   const service = partitionOf(node, partition);
   const { scope } = rights;
-  const refusal = resumeRefusal(key, rights) ?? pausedReadRefusal(node, service, rights);
+  const refusal = resumeRefusal(key, rights) ?? pausedKeyRefusal(node, service, rights);
   if (refusal !== undefined) return client.encodeResolveResponse({ hello: serverHello, answer: rights.audited(refusal) });
   // A scoped caller cannot void a generated key. Its own committed transaction needs no void.
   const access = scope !== undefined && key.kind === 'generated' ? await checkKey(service, key, { scope, ownOnly: true }) : undefined;

@@ -20,6 +20,17 @@ export function pausedReadRefusal(node: NodeService, partition: PartitionService
   return { kind: 'refused', code: 'OVERLOADED', outcome: 'none', detail: pause === 'paused' ? PAUSED_DETAIL : UNKNOWN_DETAIL };
 }
 
+/**
+ * The same for `lookup` and `resolve`, which clients repeat on one node until it redirects them. A replica that is cut
+ * off may never learn that the pause has ended.
+ */
+export function pausedKeyRefusal(node: NodeService, partition: PartitionService, rights: CallRights): Refusal | undefined {
+  const refusal = pausedReadRefusal(node, partition, rights);
+  if (refusal === undefined) return undefined;
+  const { role, leader } = partition.status();
+  return role === 'leader' ? refusal : { kind: 'refused', code: 'NOT_LEADER', outcome: 'none', ...(leader !== undefined && { leader }) };
+}
+
 /** Refuses the resume key for a party that is not an admin. The certificate of an exempt call is already checked. */
 export function resumeRefusal(key: WireKey, { isReconciling, caller }: CallRights): WireRefusal | undefined {
   const { onBehalfOf: name, role } = caller;
