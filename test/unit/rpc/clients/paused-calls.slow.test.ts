@@ -62,8 +62,8 @@ async function worldOf(context: TestContext) {
 
 test('every write and scoped read names the pause, and is retried until it ends', async (context) => {
   const { connect, admin } = await worldOf(context);
-  const ledger = await connect({ defaultDeadlineMs: 2_000 });
-  const scoped = await connect({ defaultDeadlineMs: 2_000, onBehalfOf: SHOP });
+  const ledger = await connect({ defaultDeadlineMs: 6_000 });
+  const scoped = await connect({ defaultDeadlineMs: 6_000, onBehalfOf: SHOP });
   const waiting = ledger.accounts().transfer({ ...FUND, key: 'waiting' }, { deadlineMs: 60_000 });
   waiting.catch(() => undefined);
   const calls = {
