@@ -7,8 +7,8 @@ import { ParameterRows } from './rows.ts';
 import type { Database } from './schema.ts';
 import { originalBytes, sqlMetadata, sqlText } from './sql-values.ts';
 
-/** The accounts whose holds are listed concurrently. */
-const LISTINGS_MAX = 32;
+/** The accounts whose holds are listed concurrently: half of the long scans that a node allows in a partition. */
+const LISTINGS_MAX = 8;
 /** The holds that one listing adds to a statement. */
 const HOLDS_MAX = 1_000;
 
