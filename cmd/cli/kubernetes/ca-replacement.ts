@@ -16,6 +16,8 @@ export const REPLACEMENT_FILES = [PROGRESS_FILE, OTHER_KEY_FILE];
 const STEP = { trust: 1, reissue: 2, distrust: 3 } as const;
 /** The deadline of each call that tests the nodes. It covers an election. */
 const PROBE_MS = 15_000;
+/** A busy node can miss a status call, above all the first, which includes the handshake. */
+const PROBES_MAX = 5;
 
 /** The value `tls.replaceCa`, and the URL of the nodes unless they are scaled to 0. */
 export const replaceCaSpec = z.strictObject({ reason: z.string(), step: z.literal(Object.values(STEP)), url: z.string().optional() });
@@ -101,16 +103,18 @@ export async function revokeWithEachCa(directory: string, name: string): Promise
 export async function checkNodesAccept(directory: string, { step, url }: Wanted): Promise<void> {
   if (url === undefined || step === STEP.trust) return;
   const tls = { ca: join(directory, 'ca.crt'), certificate: join(directory, 'operator.crt'), key: join(directory, 'operator.key') };
-  let fault: string | undefined;
+  let fault = '';
   try {
     await using ledger = await Ledgerline.connect(url, { tls, deadlineMs: PROBE_MS, defaultDeadlineMs: PROBE_MS });
-    const node = (await ledger.status()).partitions.flatMap(({ nodes }) => nodes).find(({ storage }) => storage === undefined);
-    fault = node && `${node.id}: ${node.refusal ?? 'unreachable'}`;
+    for (let probes = 0; probes < PROBES_MAX; probes++) {
+      const node = (await ledger.status()).partitions.flatMap(({ nodes }) => nodes).find(({ storage }) => storage === undefined);
+      if (node === undefined) return;
+      fault = `${node.id}: ${node.refusal ?? 'unreachable'}`;
+    }
   } catch (error) {
     if (!LedgerlineError.is(error)) throw error;
     fault = error.message;
   }
-  if (fault === undefined) return;
   throw certsError(
     `tls.replaceCa: a node is down or has not loaded step ${step - 1}: ${fault}`,
     'nothing was changed; repair or delete its pod, and upgrade again',
