@@ -70,6 +70,8 @@ export class Comparison {
   readonly #pass: number;
   /** The holds that excluded transactions had placed. */
   readonly #excludedHolds = new Set<ByteString>();
+  /** The times before which excluded transactions had closed the period. */
+  readonly #excludedCloses = new Set<number>();
   /** The old timestamp of the first payment that gets a new value date. */
   #redatedFrom = Number.POSITIVE_INFINITY;
 
@@ -134,6 +136,7 @@ export class Comparison {
   #exclude(transaction: LoggedTransaction, match: Match | undefined): Verdict {
     if (match === undefined || isUnpaid(match)) {
       for (const one of postedOf(transaction.row).mutations()) if (one.kind === 'hold') this.#excludedHolds.add(one.hold.id);
+      for (const one of transaction.changes) if (one.kind === 'closePeriod') this.#excludedCloses.add(one.before);
     }
     const newOffset = match?.offset ?? (isExpiry(transaction) ? this.#compareExpiry(transaction).newOffset : undefined);
     return newOffset === undefined ? VOID : { result: 'excluded', newOffset };
@@ -168,6 +171,8 @@ export class Comparison {
     if (original !== undefined) return { result: 'missing', action: 'repeat', key: fields.key.bytes, operations: original };
     // Under another key, readers would receive the data twice if the service resubmitted it too.
     if (fields.data.length > 0 || hasUnknownAccount(transaction)) return RESUBMIT;
+    // The log has the time of the excluded close, and only the service knows the one that it requested.
+    if (changes.some((one) => one.kind === 'closePeriod' && this.#excludedCloses.has(one.before))) return RESUBMIT;
     // A close whose time differs from its request found the period closed already.
     const isLoneClose = changes.length === 1 && changes[0]?.kind === 'closePeriod' && outcome.accounts.length === 0;
     if (changes.length === 0 || (isLoneClose && fields.key.kind === 'named')) return SAME;

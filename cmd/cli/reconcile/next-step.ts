@@ -11,9 +11,10 @@ export interface NextStep {
   readonly text: string;
 }
 
-export function exitCodeOf(summaries: readonly Summary[]): ExitCode {
+/** The source of an earlier ancestor lacks the commits of the clusters after it. */
+export function exitCodeOf(summaries: readonly Summary[], { laterClusters }: Source): ExitCode {
   if (summaries.some(({ counts }) => counts.missing > 0 || counts.differs > 0)) return EXIT.failed;
-  return summaries.every(({ isComplete }) => isComplete) ? EXIT.ok : EXIT.inconclusive;
+  return laterClusters.length === 0 && summaries.every(({ isComplete }) => isComplete) ? EXIT.ok : EXIT.inconclusive;
 }
 
 /** `resume` is that command, with the flags for the cluster. */

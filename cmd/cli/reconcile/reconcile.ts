@@ -69,5 +69,5 @@ async function reconcile(
     ...summaries.flatMap((summary) => summary.lines()),
     `next step: ${next.text}`,
   ]);
-  return exitCodeOf(summaries);
+  return exitCodeOf(summaries, source);
 }

@@ -233,6 +233,17 @@ test('after a recovery target, the plan needs confirmation, and an excluded mist
   await close().commit();
 });
 
+test('a close that an excluded one had covered is left to its service', LONG, async (context) => {
+  const site = await startSite(context);
+  const close = (key: string, before: string) => site.accounts.closePeriod({ key, before: new Date(before) });
+  await close('mistake', '2021-01-01');
+  await close('intended', '2020-01-01');
+  const args = [(await site.lose()).source, '--apply', '--exclude', '1:mistake'];
+  assert.deepEqual(resultsOf(await reconcile(site.cluster, ...args)), ['mistake excluded', 'intended resubmit']);
+  await close('intended', '2020-01-01');
+  assert.equal((await reconcile(site.cluster, ...args)).code, 0);
+});
+
 test('generated keys and releases are reconciled across two restores', LONG, async (context) => {
   const site = await startSite(context);
   const record = () => site.ledger.submit({ type: 'visit', data: 'same' });
@@ -279,7 +290,8 @@ test('generated keys and releases are reconciled across two restores', LONG, asy
   assert.deepEqual(await apply(first), expected);
   await record();
   assert.match((await site.run('reconcile', first, '--apply')).err, /has a newer change of grant 'x'.*not confirmed/s);
-  assert.equal((await reconcile(site.cluster, first, '--apply', '--exclude', '1:grant')).next.step, 'later-source');
+  const { code, next } = await reconcile(site.cluster, first, '--apply', '--exclude', '1:grant');
+  assert.deepEqual([code, next.step], [9, 'later-source']);
   assert.match((await site.run('reconcile', first, second)).err, /WRONG_CLUSTER.*one cluster at a time/s);
 });
 
