@@ -37,6 +37,8 @@ export interface ArchiveIdentity {
   /** Newest first. */
   readonly earlier: readonly EarlierArchive[];
   readonly ancestry?: Ancestry;
+  /** The cluster's `archive.url` at the creation, or `NO_ARCHIVE`. Its nodes read no mark in a copy or a backup. */
+  readonly ownArchive?: string;
 }
 
 /** What the first bytes of a chunk reveal. */

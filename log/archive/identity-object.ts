@@ -45,6 +45,7 @@ export function encodeIdentity(identity: ArchiveIdentity, key: Uint8Array | unde
       restoredOffsets,
     })),
     ...ancestryField(identity.ancestry),
+    ownArchive: identity.ownArchive,
     encryption: null,
   };
   if (key !== undefined) {
@@ -115,5 +116,6 @@ function identityOf(body: Json): ArchiveIdentity {
     limits: limitsOf(body.limits),
     earlier,
     ...ancestryField(ancestryIn(body, partitions)),
+    ...(body.ownArchive !== undefined && { ownArchive: stringAt(body, 'ownArchive', /^./) }),
   };
 }

@@ -4,6 +4,7 @@
 import { randomBytes } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
 import { createArchive, openArchive } from '../../../log/archive/archive.ts';
+import { NO_ARCHIVE } from '../../../log/archive/notices.ts';
 import { saveArchive } from '../../../log/archive/restore/archive-save.ts';
 import { fallbackNote } from '../../../log/archive/restore/partition-plan.ts';
 import { gapsBetween } from '../../../log/backup/generations.ts';
@@ -24,7 +25,7 @@ import { type ArchiveAccess, accessOf, locationToSave, withStore } from './archi
 import type { BackupSaveArguments } from './backup-commands.ts';
 import { generationsOf, historyGap } from './backup-generations.ts';
 import { lockDirectory, manifestJson, manifestText, RESUME_NOTE } from './backup-open.ts';
-import { awaitsArchive, clusterSource } from './backup-source.ts';
+import { archiveUrlOf, awaitsArchive, clusterSource } from './backup-source.ts';
 
 /** Delay before a retry when the responding node has not applied enough entries yet. */
 const PAUSE_MS = 100;
@@ -50,12 +51,14 @@ function saveToArchive(access: ArchiveAccess, cluster: ClusterSource, client: Cl
   const { render, signal } = client;
   return withStore(access, { ...client, isReadOnly: false }, async (store, key) => {
     const source = await withGoals(cluster);
-    if ((await openArchive(store, { key })) === undefined && awaitsArchive(await client.ledger.status({ signal }), store.url)) {
+    const status = (await openArchive(store, { key })) === undefined ? await client.ledger.status({ signal }) : undefined;
+    if (status !== undefined && awaitsArchive(status, store.url)) {
       const message = `${store.url} is the cluster's archive.url, and only a node can create that archive with its links to earlier history`;
       const hint = 'nothing was saved; ledgerline status shows why the nodes cannot archive. Correct that, or save to another location';
       throw new CommandError(message, { code: 'STORE', hint });
     }
-    const identity = { cluster: source.cluster, partitions: source.partitions, limits: source.limits, earlier: [] };
+    const ownArchive = (status && archiveUrlOf(status)) ?? NO_ARCHIVE;
+    const identity = { cluster: source.cluster, partitions: source.partitions, limits: source.limits, earlier: [], ownArchive };
     const archive = await createArchive(store, { ...identity, ...ancestryField(await source.ancestry?.()) }, { key });
     const { result: saved, added } = await withReporter(source, client, (onEvent) =>
       saveArchive(archive, { source, pause: () => delay(PAUSE_MS, undefined, { signal }), onEvent }),

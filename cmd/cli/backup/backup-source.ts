@@ -64,20 +64,27 @@ export function archiveLinkOf(
   partitions: readonly PartitionRange[],
   onNote: (text: string) => void,
 ): ArchiveSource | undefined {
-  const reports = (partition: number): ArchiveStatus[] =>
-    nodesOf(status, partition)
-      .flatMap(({ storage }) => storage?.archive ?? [])
-      .filter(({ failure }) => failure?.code !== 'OTHER_HISTORY')
-      .filter((report) => !isOfSource(report))
-      .sort((left, right) => (right.offset ?? -1) - (left.offset ?? -1));
-  const url = partitions.flatMap(({ partition }) => reports(partition))[0]?.url;
+  const url = archiveUrlOf(status);
   if (url === undefined) return undefined;
   for (const { partition, base } of partitions) {
-    const offset = reports(partition).find((report) => report.url === url)?.offset ?? 0;
+    const offset = archiveReports(status, partition).find((report) => report.url === url)?.offset ?? 0;
     if (offset < base.nextOffset - 1)
       onNote(`partition ${partition}: ${url} is not known to reach the start of the backup yet. ledgerline restore checks it again`);
   }
   return { settings: { url }, earlier: [] };
+}
+
+/** The archive to which the cluster writes. */
+export function archiveUrlOf(status: Statuses<Pick<NodeStatus, 'storage'>>): string | undefined {
+  return status.partitions.flatMap(({ partition }) => archiveReports(status, partition))[0]?.url;
+}
+
+function archiveReports(status: Statuses<Pick<NodeStatus, 'storage'>>, partition: number): ArchiveStatus[] {
+  return nodesOf(status, partition)
+    .flatMap(({ storage }) => storage?.archive ?? [])
+    .filter(({ failure }) => failure?.code !== 'OTHER_HISTORY')
+    .filter((report) => !isOfSource(report))
+    .sort((left, right) => (right.offset ?? -1) - (left.offset ?? -1));
 }
 
 /** Whether nodes are configured to archive to this URL, none has found it yet, and none has the whole of some log. */

@@ -60,6 +60,8 @@ interface Related {
   readonly cluster: string;
   readonly ancestors: readonly string[];
   readonly notice: Notice;
+  /** Where the nodes read their mark. It is another URL if this is a copy or a backup. */
+  readonly ownArchive: string;
   readonly isAhead: boolean;
 }
 
@@ -98,6 +100,10 @@ async function markAll({ related, unreadable, omitted }: Survey, source: Restore
   const notFenced = [...unreadable].map(([url, reason]) => unmarkedText(url, reason));
   if (related.size + unreadable.size === 0) notFenced.push('the source names no archive of its cluster, so nothing is marked');
   if (omitted.includes(NO_ARCHIVE)) notFenced.push('the ledger continued in a cluster without an archive, which cannot be marked');
+  for (const [url, { ownArchive }] of related) {
+    if (!related.has(ownArchive) && !unreadable.has(ownArchive))
+      notFenced.push(`${url} is a copy or a backup of ${locationText(ownArchive)}, which cannot be marked`);
+  }
   // Successors come first: once a notice is overwritten, a repeated command no longer finds the archive that it named.
   for (const url of [...related.keys()].reverse()) {
     const failure = await tryToMark(url, replace, context);
@@ -202,12 +208,12 @@ async function findRelated(start: readonly (string | undefined)[], source: Resto
       const { archive } = notices;
       if (!descendsFrom(archive, source.cluster) && !isSuccessor(archive)) return;
       const notice = (await notices.read()) ?? {};
-      urls.add(notice.movedTo).add(notice.replacedBy);
-      const { cluster } = archive.identity;
+      const { cluster, ownArchive = url } = archive.identity;
+      urls.add(ownArchive).add(notice.movedTo).add(notice.replacedBy);
       // If the last chunk of another archive is unreadable, that archive may have more than the source.
       const isSource = url === source.url && source.isBackup !== true;
       const hasMore = !isSource && (await isAhead(archive, source).catch(() => true));
-      related.set(url, { cluster, ancestors: ancestorsOf(archive), notice, isAhead: hasMore });
+      related.set(url, { cluster, ancestors: ancestorsOf(archive), notice, ownArchive, isAhead: hasMore });
     }).catch((error: unknown) => {
       context.context.signal.throwIfAborted();
       unreadable.set(url, messageOf(error));

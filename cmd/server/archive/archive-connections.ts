@@ -105,7 +105,7 @@ export class ArchiveConnections {
           const earlier = await this.#links(context, others);
           return createArchive(
             await store(),
-            { cluster, partitions, limits, earlier, ...ancestryField(this.#options.ancestry?.()) },
+            { cluster, partitions, limits, earlier, ownArchive: config.settings.url, ...ancestryField(this.#options.ancestry?.()) },
             { key },
           );
         },

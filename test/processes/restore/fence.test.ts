@@ -1,7 +1,7 @@
 // `restore --replace` and `backup abandon-restore` against running nodes.
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
-import { readdir, rename, writeFile } from 'node:fs/promises';
+import { cp, readdir, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -9,11 +9,13 @@ import { fileURLToPath } from 'node:url';
 import { Ledgerline } from '@ledgerline/client';
 import { DevCluster, type DevClusterOptions } from '../../../cmd/testkit/dev-cluster.ts';
 import { needs } from '../../support/prerequisites.ts';
-import { Cleanups, commandInProcess, READY_MS, ready, temporaryDirectory, until } from '../../support/processes.ts';
+import { Cleanups, commandInProcess, READY_MS, ready, startCluster, temporaryDirectory, until } from '../../support/processes.ts';
 import { releasedVersion } from '../../support/released.ts';
 import { TestS3 } from '../../support/s3.ts';
 
 type Options = Parameters<typeof commandInProcess>[1];
+
+const NO_WAIT = { sleep: async () => undefined };
 
 async function sitesOf(context: TestContext) {
   const cleanups = new Cleanups();
@@ -218,4 +220,34 @@ test('the flags select the store of the mark, and read-only access does not fenc
   assert.equal((await restore(next, words, { env: s3.env })).fenced, true);
   assert.ok(proxy.requests.some((request) => request.method === 'PUT' && request.url.includes('notice-1.json')));
   await checkRefusesToStart(old);
+});
+
+test('a copy of the archive, and a backup at a URL, fence only through the archive that the nodes read', async (context) => {
+  const { prepare, start, urlOf, path } = await sitesOf(context);
+  const [old, next] = [await prepare('old'), await prepare('next')];
+  const ledger = await start(old);
+  await archived(ledger, (await write(ledger, 'first')).offset);
+  await succeeds(['backup', 'save', urlOf('saved')], { url: old.url });
+  await cp(path('old-archive'), path('copy-archive'), { recursive: true });
+  await archived(ledger, (await write(ledger, 'second')).offset);
+  await old.stop();
+  for (const source of [urlOf('saved'), urlOf('copy')]) {
+    await assert.rejects(restore(next, [source, '--replace'], NO_WAIT), /the ledger continued in \S+old-archive/);
+    const { fenced, marked } = await restore(next, [source, '--replace', '--discard', urlOf('old')], NO_WAIT);
+    assert.deepEqual([fenced, marked], [true, [urlOf('old'), source]]);
+  }
+  await rename(path('old-archive'), path('lost'));
+  const reusing = await prepare('reusing', { archive: { url: urlOf('old') } });
+  for (const cluster of [next, reusing]) {
+    const { notFenced } = await restore(cluster, [urlOf('copy'), '--replace', '--discard', urlOf('next')], NO_WAIT);
+    assert.match(notFenced.join(), /old-archive/);
+  }
+});
+
+test('a backup at a URL does not fence a cluster without an archive', async (context) => {
+  const { prepare, urlOf } = await sitesOf(context);
+  const { url } = await startCluster(context, { nodes: 1, partitions: 1 });
+  await succeeds(['submit', 'payment'], { url });
+  await succeeds(['backup', 'save', urlOf('saved')], { url });
+  assert.equal((await restore(await prepare('next'), [urlOf('saved'), '--replace'], NO_WAIT)).fenced, false);
 });
