@@ -3,13 +3,13 @@
 import * as z from 'zod';
 import { DEFAULT_STORAGE_OPTIONS } from '../../consensus/ports/storage-options.ts';
 import { ACCOUNTS_MEMORY_BYTES, DEFAULT_CLUSTER_LIMITS, MEMBERS_MAX, PARTITIONS_MAX } from '../../consensus/vocabulary/limits.ts';
-import { isAddress, isNodeId } from '../../consensus/vocabulary/node-id.ts';
+import { isAddress } from '../../consensus/vocabulary/node-id.ts';
 import { SERVER_SIDE_ENCRYPTIONS } from '../../log/archive/stores/object-store.ts';
 import { LIMITS_ROLES } from '../../rpc/clients/account-guard.ts';
 import { DEFAULT_CLIENT_LIMITS } from '../../rpc/limits/client-usage.ts';
 import { bytesAmount, parseBytes, parseMilliseconds } from '../shared/units.ts';
 import { ARCHIVE_CACHE_BYTES, SNAPSHOT_INTERVAL_BYTES_MIN } from './archive/archive-config.ts';
-import { count, inUnits } from './config-values.ts';
+import { count, inUnits, nodeId } from './config-values.ts';
 import { placesSchema } from './pod-identity.ts';
 import { raftSchema } from './raft-schema.ts';
 
@@ -37,8 +37,6 @@ export const CONFIG_VARIABLES: Readonly<Record<string, readonly string[]>> = {
   LEDGERLINE_TRACING_ENDPOINT: ['tracing', 'endpoint'],
   LEDGERLINE_HIDE_COMPACTED_TAGS: ['accounts', 'hideCompactedTags'],
 };
-
-const nodeId = z.string('expected a name such as n1').refine(isNodeId, 'expected 1 to 64 characters of a-z, 0-9 and -, e.g. n1');
 
 const address = z
   .string('expected host:port, e.g. 10.0.0.1:7401')

@@ -161,6 +161,10 @@ const DRIVER_LINES: Lines<Exclude<NodeEvent['kind'], 'core'>> = {
   installed: ['info', 'installed a snapshot'],
   compacted: ['info', 'compacted the log'],
   diverged: ['error', 'the state of this node differs from that of a peer: run `ledgerline snapshot list` to see which is wrong'],
+  'preferred-leader-unknown': [
+    'warn',
+    'raft.preferredLeaders lists a node that is not a member: compare it with `ledgerline members list`',
+  ],
   'clock-jumped': ['warn', 'the system clock was stepped, or the machine was suspended: transactions get the new time after a minute'],
   'clock-differs': ['warn', 'detected clock skew on a node: set up NTP on that machine (see timedatectl)'],
   'time-ahead': ['warn', 'the last transaction has a future timestamp: new transactions get the same one until it passes'],

@@ -1,9 +1,15 @@
-// The `raft` section of a node's configuration: the election timeout and the heartbeat interval.
+// The `raft` section of a node's configuration: the election timeout, the heartbeat interval and the preferred leaders.
 import * as z from 'zod';
 import { ELECTION_TICKS, HEARTBEAT_TICKS, PEER_DEAD_PINGS, PEER_PING_MS, TICK_MS } from '../../consensus/vocabulary/limits.ts';
 import { ELECTION_HEARTBEATS_MIN, type RaftTiming } from '../../consensus/vocabulary/raft-timing.ts';
+import type { NodeId } from '../../consensus/vocabulary/types.ts';
 import { parseMilliseconds } from '../shared/units.ts';
-import { inUnits } from './config-values.ts';
+import { inUnits, nodeId } from './config-values.ts';
+
+export interface RaftSettings extends RaftTiming {
+  /** Never empty. */
+  readonly preferredLeaders?: readonly NodeId[];
+}
 
 /** A longer timeout has no effect: by then a follower has closed its stream to a silent leader, and campaigns. */
 const ELECTION_MS_MAX = PEER_DEAD_PINGS * PEER_PING_MS;
@@ -37,15 +43,25 @@ export const raftSchema = z
       maxMs: HEARTBEAT_MS_MAX,
       description: 'The interval between the heartbeats of a leader. It must be at most a third of `electionTimeout`.',
     }),
+    preferredLeaders: z.array(nodeId, 'expected a list of node ids, e.g. [n1]').default([]).meta({
+      title: 'list of node ids',
+      description:
+        'The voters that [lead whenever they are fit and stable](../operating/regions.md#preferred-leaders). With `cluster.places`, list the names of pods. Versions before 0.7.0 reject this key.',
+      defaultText: 'all voters',
+    }),
   })
-  .transform(({ electionTimeout, heartbeatInterval }, context): RaftTiming => {
+  .transform(({ electionTimeout, heartbeatInterval, preferredLeaders }, context): RaftSettings => {
     if (heartbeatInterval * ELECTION_HEARTBEATS_MIN <= electionTimeout)
-      return { electionTicks: electionTimeout, heartbeatTicks: heartbeatInterval };
+      return {
+        electionTicks: electionTimeout,
+        heartbeatTicks: heartbeatInterval,
+        ...(preferredLeaders.length > 0 && { preferredLeaders }),
+      };
     const message = `expected at most a third of raft.electionTimeout, which is ${electionTimeout * TICK_MS}ms`;
     context.addIssue({ code: 'custom', path: ['heartbeatInterval'], message });
     return z.NEVER;
   })
   .optional()
   .describe(
-    'The [election timeouts](../operating/sizing.md#election-timeouts), for voters that are far apart. Use the same values on all nodes; different ones are safe. Version 0.1.0 rejects this section.',
+    'The [election timeouts](../operating/sizing.md#election-timeouts) and preferred leaders, for voters that are far apart. Use the same values on all nodes; different ones are safe. Version 0.1.0 rejects this section.',
   );

@@ -11,7 +11,6 @@ import type * as z from 'zod';
 import type { StorageOptions } from '../../consensus/ports/storage-options.ts';
 import { DEFAULT_CLUSTER_LIMITS } from '../../consensus/vocabulary/limits.ts';
 import { messageOf } from '../../consensus/vocabulary/message-of.ts';
-import type { RaftTiming } from '../../consensus/vocabulary/raft-timing.ts';
 import type { ClusterLimits, NodeId } from '../../consensus/vocabulary/types.ts';
 import { parseArchiveUrl } from '../../log/archive/stores/archive-url.ts';
 import { nodeDisk } from '../../log/disk/node-disk.ts';
@@ -29,6 +28,7 @@ import { causesIn } from './config-causes.ts';
 import { configError, issueText, parseDocument } from './config-document.ts';
 import { type ACKNOWLEDGE, CONFIG_VARIABLES, type LOG_LEVELS, schema } from './config-schema.ts';
 import { newNodeIdFor, otherPods, type PodIdentity, podIdentityOf } from './pod-identity.ts';
+import type { RaftSettings } from './raft-schema.ts';
 
 export interface Endpoints {
   /** host:port for clients. */
@@ -77,7 +77,7 @@ export interface ServerConfig {
   /** The pod identity, with `cluster.places`. Until `resolvePodNodeId` has run, `node.id` is then the pod's name. */
   readonly pod?: PodIdentity | undefined;
   /** Absent for the default timing. */
-  readonly raft?: RaftTiming;
+  readonly raft?: RaftSettings;
   readonly storage: StorageOptions & { readonly keyMemoryBytes?: number };
   /** The capacity of new segments, if it differs from the default. */
   readonly segmentBytes?: number | undefined;

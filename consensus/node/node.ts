@@ -36,6 +36,7 @@ import { LinkWatch } from './fitness/link-watch.ts';
 import { RecentStalls } from './fitness/recent-stalls.ts';
 import type { NodeConditions } from './fitness/replica-fitness.ts';
 import { type BalancedPartition, LeaderBalance } from './leadership/leader-balance.ts';
+import { LeaderPreference, type PreferredLeaders } from './leadership/leader-preference.ts';
 import { isBehind, KnownMembers } from './membership/known-members.ts';
 import { MembersChanger, type ProbedIdentity } from './membership/members-changer.ts';
 import { targetFor } from './membership/membership-reconciler.ts';
@@ -65,6 +66,8 @@ export interface NodeOptions extends NodeContext {
   readonly laneProgress?: ((node: NodeId) => LaneProgress) | undefined;
   /** Absent if the node has no network. */
   readonly prober?: AddressProber | undefined;
+  /** Default: leaders are balanced among all voters. */
+  readonly preferredLeaders?: PreferredLeaders | undefined;
   readonly storage: StorageOptions;
   /** The limit of the JavaScript heap. Default: none. */
   readonly heapBytes?: number | undefined;
@@ -155,7 +158,19 @@ export class Node implements NodeService, PeerRequestHandler, PartitionHost {
     this.#fullDisks = new FullDisks(id, space);
     this.#stalls = new RecentStalls(id);
     this.#conditions = this.#watchFitness(options);
-    this.#balance = new LeaderBalance({ id, partitions: () => this.#partitions.map(balanced), timers });
+    const preference = this.#watchPreferred(options);
+    this.#balance = new LeaderBalance({ id, partitions: () => this.#partitions.map(balanced), preference, timers });
+  }
+
+  #watchPreferred({ preferredLeaders, observe }: NodeOptions): LeaderPreference | undefined {
+    if (preferredLeaders === undefined) return undefined;
+    const preference = new LeaderPreference({
+      ...preferredLeaders,
+      members: () => (this.#isOpen ? this.memberIds() : undefined),
+      onUnknown: (node) => observe({ kind: 'preferred-leader-unknown', node }),
+    });
+    this.#ticker.add({ tick: () => preference.recordDown(this.#conditions.links.downPeers) });
+    return preference;
   }
 
   /** Checks the network and all partitions whenever the ticker fires. Ticks exclude the pauses of this process. */

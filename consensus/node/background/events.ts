@@ -89,6 +89,8 @@ export type NodeEvent =
   | { readonly kind: 'compacted'; readonly partition: number; readonly firstIndex: number }
   /** The snapshot of `node` differs from the local one at the same index, so one of the two is wrong. */
   | { readonly kind: 'diverged'; readonly partition: number; readonly node: NodeId; readonly index: number; readonly what: string }
+  /** A preferred leader is not a member. */
+  | { readonly kind: 'preferred-leader-unknown'; readonly node: NodeId }
   /** The wall clock was stepped by `byMs`, or the machine was suspended. Entries use the new time after a minute. */
   | { readonly kind: 'clock-jumped'; readonly byMs: number }
   /** Emitted by a leader and by the affected node, and not repeated until the clock has recovered. */

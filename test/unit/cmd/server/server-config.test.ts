@@ -297,6 +297,14 @@ test('the memory for accounts is a size with a unit', () => {
     assert.match(refusal(`${GOOD}accounts: { memory: ${value} }\n`), /accounts\.memory: expected a size with its unit, e\.g\. 2GiB/);
 });
 
+test('preferred leaders are a list of node ids, and an empty list is the default', () => {
+  const raft = (value: string): string => `${GOOD}raft: { preferredLeaders: ${value} }\n`;
+  assert.deepEqual(parse(raft('[n1, n9]')).raft?.preferredLeaders, ['n1', 'n9']);
+  assert.equal(parse(raft('[]')).raft?.preferredLeaders, undefined);
+  assert.match(refusal(raft('n1')), /raft\.preferredLeaders: expected a list of node ids/);
+  assert.match(refusal(raft('[N1]')), /raft\.preferredLeaders.*expected 1 to 64 characters/);
+});
+
 test('the raft section is parsed into ticks, and its two durations are validated against each other', () => {
   const raft = (keys: string): string => `${GOOD}raft: { ${keys} }\n`;
   assert.deepEqual([parse(GOOD).raft, parse(`${GOOD}raft:\n`).raft], [undefined, undefined]);
