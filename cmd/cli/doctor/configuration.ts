@@ -27,7 +27,9 @@ export function voterFindings(voters: number, has: string): readonly Finding[] {
   if (voters % 2 === 1) return [];
   const spare = voters / 2 - 1;
   const survives = spare === 0 ? 'tolerates no failure' : `tolerates the loss of ${spare}, the same as with ${voters - 1}`;
-  return [warn(`${has} ${voters} voters, and ${survives}`, 'run an odd number of voters: docs/operating/maintenance.md')];
+  // Nodes do not know their regions. With one voter fewer, the larger region would commit alone.
+  const advice = 'run an odd number of voters, unless half of them are in each of two regions: docs/operating/regions.md';
+  return [warn(`${has} ${voters} voters, and ${survives}`, advice)];
 }
 
 /** `nodeVersion` has the form `v26.1.0`. */

@@ -221,7 +221,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.job }}: partition {{ $labels.partition }} has {{ $value }} voters, which tolerate no more failures than one fewer"
-          description: "Add a voter, or remove one: docs/operating/runbook.md#an-even-number-of-voters"
+          description: "Add or remove a voter, unless half are in each of two regions: docs/operating/runbook.md#an-even-number-of-voters"
       - alert: LedgerlineVersionsDiffer
         expr: max by (job) (ledgerline_nodes_of_other_versions) > 0
         for: 1h

@@ -1,4 +1,4 @@
-// Runs the commands of docs/operating/restore.md, with a proxy that delays and cuts the link between two regions.
+// Runs the manual's commands for a standby, with a proxy that delays and cuts the link between two regions.
 import assert from 'node:assert/strict';
 import { appendFile, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -18,7 +18,8 @@ const REMOTE = ['n4', 'n5', 'n6'];
 const BETWEEN_REGIONS = linksBetween([...PRIMARY, 'client'], REMOTE);
 const ONE_WAY_MS = 100;
 
-const page = new Page('docs/operating/restore.md#standby-in-another-region');
+const page = new Page('docs/operating/regions.md#standby-in-another-region');
+const failover = new Page('docs/operating/restore.md#fail-over-after-losing-the-primary-region');
 const commands = {
   add: page.next('ledgerline members add'),
   transaction: page.next('ledgerline get'),
@@ -29,14 +30,15 @@ const commands = {
   replace: { n5: page.next('ledgerline members replace n1'), n6: page.next('ledgerline members replace n2') },
   transfer: page.next('ledgerline transfer-leader'),
   remove: page.next('ledgerline members remove'),
-  fence: page.next('for node'),
-  stop: page.next('sudo systemctl stop'),
-  save: page.next('ledgerline backup save'),
-  verify: page.next('ledgerline backup verify'),
-  restore: page.next('ledgerline restore'),
-  serve: page.next('ledgerline serve'),
+  fence: failover.next('for node'),
+  stop: failover.next('sudo systemctl stop'),
+  save: failover.next('ledgerline backup save'),
+  verify: failover.next('ledgerline backup verify'),
+  restore: failover.next('ledgerline restore'),
+  serve: failover.next('ledgerline serve'),
 };
 page.end();
+failover.end();
 
 /** Starts the voters with TLS. `settings` is appended to the configuration of every node. */
 async function twoRegions(context: TestContext, settings = '') {
