@@ -89,8 +89,8 @@ async function twoRegions(context: TestContext, settings = '') {
   return { proxy, cluster, shell, directory, prepare, joinWith };
 }
 
-const connect = (cluster: DevCluster) =>
-  Ledgerline.connect(cluster.url, { deadlineMs: READY_MS, defaultDeadlineMs: READY_MS, ...cluster.connectTls });
+const connect = (cluster: DevCluster, { reconcile = false } = {}) =>
+  Ledgerline.connect(cluster.url, { deadlineMs: READY_MS, defaultDeadlineMs: READY_MS, reconcile, ...cluster.connectTls });
 
 /** Commits the orders `from` to `to`, and returns their receipts. */
 function order(ledger: Ledgerline, from: number, to: number) {
@@ -133,7 +133,7 @@ test('commits do not wait for the standby, it catches up after a cut, and a fail
   assert.equal(commands.serve, 'ledgerline serve --config node.yaml');
   next.startNode('n1');
 
-  await using restored = await connect(next);
+  await using restored = await connect(next, { reconcile: true });
   assert.equal(await restored.committedOffset(), 1_500);
   const again = await order(restored, 1, 1_510);
   assert.deepEqual(
