@@ -72,6 +72,16 @@ export const FEED_EVENTS: EventMeanings = {
     'warn',
     'The grant cannot read the accounts with `prefix`, so their transactions may not be sent. Check `--account-prefix` and the grant.',
   ],
+  'mirror-rewinding': ['info', 'A restore has lost mirrored transactions, and the mirror returns to the offsets in `forks`.'],
+  'mirror-rewound': [
+    'warn',
+    'The mirror has moved `lost` transactions after `offset` to `lost_transactions`. Check that they are resubmitted.',
+  ],
+  'mirror-publication': ['warn', 'A rewind affects a publication of the mirror. Correct its subscribers as the message says.'],
+  'webhook-rewound': [
+    'warn',
+    'A restore has lost the checkpoint, so delivery continues after `offset`. Resubmitted payments are sent again.',
+  ],
   'webhook-without-checkpoint': [
     'warn',
     'The database has no checkpoint, so the webhook starts at `offset`. Unless this is its first start, check the database: transactions may be skipped or repeated.',
