@@ -13,7 +13,7 @@ from ledgerline_client import Ledgerline, LedgerlineError
 
 Record = dict[str, Any]
 UNPAID = ("declined", "void", "cancelled")
-CALLS = ("open", "update", "transfer", "hold", "adjust", "capture", "release", "reverse", "submit")
+CALLS = ("update", "transfer", "hold", "adjust", "capture", "release", "reverse", "submit")
 
 
 def parse_times(fields: Record) -> Record:
@@ -55,12 +55,38 @@ def void(operator: Ledgerline, record: Record) -> None:
         sys.exit(f"{record['key']} has paid in this ledger: record that, and cancel its later attempts")
 
 
+def check_sweep(ledger: Ledgerline, record: Record) -> None:
+    """A transfer with `up_to` or `sources` depends on the balances, and its amounts are final once it commits."""
+    request = record["request"]
+    if record["call"] != "transfer" or not (request.get("up_to") or request.get("sources")):
+        return
+    left, parts = request["amount"], []
+    payee = ledger.get(request["to"])
+    if payee is not None and payee.max is not None:
+        left = min(left, payee.max - payee.balance - (payee.held_credits or 0))
+    for source in request.get("sources") or [{"account": request["from_"]}]:
+        account = ledger.get(source["account"])
+        if account is None or account.status in ("frozen", "closed"):
+            continue
+        spendable = [(account.available or 0) - low for low in (account.min, source.get("keep")) if low is not None]
+        if (part := min(left, source.get("at_most", left), *spendable)) > 0:
+            parts.append(part)
+            left -= part
+    if parts != [amount for amount in record["amounts"] if amount > 0]:
+        sys.exit(
+            f"{record['key']} would move {parts} instead of {record['amounts']}, and was not sent: "
+            "add the record of the earlier transaction that is missing, or change these amounts to accept that"
+        )
+
+
 def resubmit(operator: Ledgerline, caller: Ledgerline, record: Record) -> None:
     key, partition = record["key"], record["partition"]
     # The operator asks, because the caller may have been revoked since an earlier run.
     found = operator.partition(partition).transaction(key)
     if found is not None and found.status != "committed":
         sys.exit(f"{key} is {found.status} in this ledger: record it as cancelled")
+    if found is None:
+        check_sweep(operator.partition(partition), record)
     # The payment met its deadline when it first committed. The deadline is not part of its content.
     request = {name: value for name, value in record["request"].items() if name != "commit_before"}
     result = found or getattr(caller.partition(partition), record["call"])(key=key, **request)
@@ -90,6 +116,9 @@ def main() -> None:
         (one["partition"], one["key"]) for one in committed
     }:
         sys.exit(f"these keys are recorded as both paid and unpaid: {sorted(both)}. Nothing was sent")
+    for record in records:
+        if record["result"] == "unknown":
+            print(f"{record['key']}: skipped, because its outcome is unknown", file=sys.stderr)
     if args.through:
         limits = dict(args.through)
         committed = [record for record in committed if record["offset"] <= limits.get(record["partition"], 0)]

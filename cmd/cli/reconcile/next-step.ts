@@ -34,7 +34,7 @@ export function nextStepOf(summaries: readonly Summary[], source: Source, resume
     const then = paused.length > 0 ? `, and then run ${resume}` : '';
     return {
       step: 'records',
-      text: `if directories of other old nodes exist, add them. Otherwise the services' records must supply the last seconds: let each service resubmit all of them${then}`,
+      text: `if directories of other old nodes exist, add them. Otherwise the services' records must supply the last seconds: let each service resubmit them, repeat any later revocations and freezes (docs/operating/reconcile.md#after-a-site-loss)${then}`,
     };
   }
   return paused.length > 0 ? { step: 'resume', text: `run ${resume}` } : { step: 'none', text: 'none, the ledger is reconciled' };

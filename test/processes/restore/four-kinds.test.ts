@@ -2,7 +2,7 @@
 // commands of docs/operating/reconcile.md and the resubmission example must leave every cent as it was.
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
-import { cp, mkdir, rename, rm, writeFile } from 'node:fs/promises';
+import { cp, mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
@@ -131,6 +131,12 @@ async function reconcileByPage(scope: Cleanups, cluster: DevCluster, { directory
     assert.match(await resubmit(...through.flatMap((flag) => flag.split(' '))), /resubmitted/);
   }
   if (result.code === 9) {
+    assert.match(result.out, /revocations and freezes/);
+    const file = join(directory, 'records.ndjson');
+    const records = await readFile(file, 'utf8');
+    await writeFile(file, records.replace(/("partner:1".*)"committed"/, '$1"unknown"'));
+    await assert.rejects(resubmit(), /partner:1: skipped.*shop:payout would move \[4000\] instead of \[5500\]/s);
+    await writeFile(file, records);
     await resubmit();
     await succeeds(cluster, ...REVOKE, '--partition', '1');
   }

@@ -146,8 +146,9 @@ test('readers continue up to the fork, and stop or rewind beyond it', async (con
     SQLite: async () => sqliteStore({ file: ':memory:' }),
     PostgreSQL: async () => postgresStore({ pool: (await TestPostgres.start(scope)).pool() }),
   };
+  const skips = { memory: false, SQLite: needs('SQLite'), PostgreSQL: needs('PostgreSQL') };
   for (const kind of ['memory', 'SQLite', 'PostgreSQL'] as const)
-    await context.test(`consumers in ${kind}`, { skip: kind !== 'memory' && needs(kind) }, async () => {
+    await context.test(`consumers in ${kind}`, { skip: skips[kind] }, async () => {
       const store = await stores[kind]();
       for (const role of roles) await checkConsumers({ old: old[role], next: next[role] }, { store, name: role, partitions: [1] });
       const options = { store, name: 'all', rewind: true };
