@@ -6,11 +6,12 @@ import { shellLine } from '../shared/shell.ts';
 import { FAULTS } from './faults/catalog.ts';
 import type { Fault } from './faults/fault.ts';
 import { planSchedule, SHORT_RUN_MS } from './faults/schedule.ts';
+import { LOSE_SITE } from './faults/site-fault.ts';
 import type { Run, Step } from './record/run-record.ts';
 import type { Controls } from './targets/target.ts';
 
 export interface ChaosSettings extends Omit<Run, 'format' | 'version' | 'schedule' | 'command' | 'hasReaders' | 'omittedFaults'> {
-  /** The names of the faults. Default: all that the target supports without root. */
+  /** The names of the faults. Default: all that the target supports without root, except `lose-site`. */
   readonly faults?: readonly string[] | undefined;
   /** The schedule of an earlier run, which replaces `faults`, and the command that planned it. */
   readonly schedule?: readonly Step[] | undefined;
@@ -31,6 +32,7 @@ export const REQUIREMENTS: Readonly<Record<Need, string>> = {
   clocks: 'a local cluster',
   impairments: 'a local cluster',
   disks: 'a local cluster',
+  site: 'a local cluster',
   volumes: 'a local cluster and root, on Linux',
   service: '--service',
   gateway: '--gateway',
@@ -41,8 +43,7 @@ export function planRun(settings: ChaosSettings, controls: Controls): Run {
   const { seed, durationMs, rate, workloads, nodes, partitions, isTls, maxUnavailableMs, prefix, external, application } = settings;
   const offered = (Object.keys(controls) as (keyof Controls)[]).filter((name) => controls[name] !== undefined);
   const faults = selectFaults(settings, offered);
-  const isEachRequired = settings.faults !== undefined || durationMs >= SHORT_RUN_MS;
-  const schedule = settings.schedule ?? planSchedule({ faults, seed, durationMs, isEachRequired });
+  const schedule = settings.schedule ?? scheduleOf(faults, settings);
   const shape = { seed, durationMs, rate, workloads, nodes, partitions, isTls, maxUnavailableMs, prefix, external, application };
   const { hasGateway, hasArchive, uniqueTags } = settings;
   const extras = { ...(hasGateway && { hasGateway }), ...(hasArchive && { hasArchive }), ...(uniqueTags && { uniqueTags }) };
@@ -50,9 +51,18 @@ export function planRun(settings: ChaosSettings, controls: Controls): Run {
   return { format: 1, version: VERSION, ...shape, ...extras, ...coverage, command: settings.command ?? commandOf(settings) };
 }
 
-/** The faults that the schedule lacks, except those of a component that the run does not have. */
+/** `lose-site` occurs once, after all other steps. */
+function scheduleOf(faults: readonly Fault[], { seed, durationMs, faults: named }: ChaosSettings): Step[] {
+  const isEachRequired = named !== undefined || durationMs >= SHORT_RUN_MS;
+  const steps = planSchedule({ faults: faults.filter((fault) => fault !== LOSE_SITE), seed, durationMs, isEachRequired });
+  if (!faults.includes(LOSE_SITE)) return steps;
+  const atMs = Math.max(durationMs, steps.at(-1)?.atMs ?? 0);
+  return [...steps, { atMs, faults: [{ name: LOSE_SITE.name, seed, holdMs: LOSE_SITE.holdMs[0] }] }];
+}
+
+/** The faults that the schedule lacks, except `lose-site` and those of a component that the run does not have. */
 function omittedFaults(settings: ChaosSettings): string[] {
-  const absent: Need[] = COMPONENTS.filter((component) => !componentsOf(settings).includes(component));
+  const absent: Need[] = ['site', ...COMPONENTS.filter((component) => !componentsOf(settings).includes(component))];
   const scheduled = namedFaults(settings) ?? [];
   return FAULTS.filter(({ name, needs }) => !scheduled.includes(name) && !needs.some((need) => absent.includes(need))).map(
     ({ name }) => name,
@@ -69,6 +79,7 @@ export function selectFaults(settings: ChaosSettings, controls: readonly Need[])
   const offered = [...controls, ...componentsOf(settings)];
   const missingOf = ({ needs }: Fault): Need | undefined => needs.find((need) => !offered.includes(need));
   const names = namedFaults(settings);
+  checkSiteLoss(settings, names ?? []);
   if (names === undefined) return FAULTS.filter((fault) => isDefault(fault) && missingOf(fault) === undefined);
   return names.map((name) => {
     const fault = FAULTS.find((known) => known.name === name);
@@ -79,9 +90,24 @@ export function selectFaults(settings: ChaosSettings, controls: readonly Need[])
   });
 }
 
-/** A default run is the same for every user, so it has no fault that needs root. */
+/** Throws a usage error for the settings with which `lose-site` cannot restore, or the checker cannot judge. */
+function checkSiteLoss({ application, hasArchive, workloads }: ChaosSettings, names: readonly string[]): void {
+  if (!names.includes(LOSE_SITE.name)) {
+    if (application?.resubmit !== undefined) throw usageError('--resubmit needs the fault lose-site', 'add it to --faults');
+    return;
+  }
+  const refuse = (other: string, reason: string) =>
+    usageError(`lose-site cannot run with ${other}, because ${reason}`, 'use separate runs');
+  if (hasArchive === true) throw refuse('--archive', 'it restores from a backup of the whole log');
+  const workload = workloads.find((name) => name !== 'bank');
+  if (workload !== undefined) throw refuse(`the workload ${workload}`, 'only bank resubmits its lost writes');
+  const fault = names.find((name) => ['lost-disk', 'full-disk'].includes(name));
+  if (fault !== undefined) throw refuse(fault, 'it restores the original nodes into new directories');
+}
+
+/** A default run is the same for every user, so it has no fault that needs root. It also loses no data on purpose. */
 export function isDefault(fault: Fault): boolean {
-  return !fault.needs.includes('volumes');
+  return !fault.needs.includes('volumes') && fault !== LOSE_SITE;
 }
 
 export function needsVolumes(settings: ChaosSettings): boolean {
@@ -108,6 +134,7 @@ function commandOf(settings: ChaosSettings): string {
     instances: application?.service === undefined ? undefined : application.instances,
     load: application?.load,
     check: application?.check,
+    resubmit: application?.resubmit,
     'unique-tag': settings.uniqueTags?.join(','),
   };
   const words = Object.entries(flags).flatMap(([name, value]) => (value === undefined ? [] : [`--${name}`, String(value)]));

@@ -7,22 +7,23 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Ledgerline } from '@ledgerline/client';
 import { messageOf } from '../../consensus/vocabulary/message-of.ts';
 import { checkRun } from './check/check-run.ts';
-import type { FaultContext } from './faults/fault.ts';
+import type { FaultContext, SiteClients } from './faults/fault.ts';
 import { runSchedule } from './faults/injector.ts';
 import { Monitor } from './faults/monitor.ts';
 import { type ChaosSettings, needsVolumes, planRun } from './plan.ts';
 import { type Call, isWrite, now } from './record/calls.ts';
 import type { RunResult } from './record/result.ts';
 import { LineWriter, type RunFiles, runFiles } from './record/run-files.ts';
-import type { RecordEvent, Run, RunEvent } from './record/run-record.ts';
+import type { RecordEvent, Run, RunEvent, SiteLoss } from './record/run-record.ts';
 import { writeReport } from './report/report.ts';
 import { Gateways } from './service/gateways.ts';
 import { createScopedCallers } from './service/scoped-callers.ts';
 import { UserApplication } from './service/user-application.ts';
 import { startLocalTarget } from './targets/local-target.ts';
 import type { Target } from './targets/target.ts';
+import { BankRecords } from './workloads/bank-records.ts';
 import { collectReplicas, resolveUnknown } from './workloads/evidence.ts';
-import { startWorkloads, type WorkloadOptions } from './workloads/workloads.ts';
+import { startWorkloads, type WorkloadOptions, type Workloads } from './workloads/workloads.ts';
 
 /** The deadline of the run's own calls. */
 const CALL_MS = 60_000;
@@ -63,7 +64,7 @@ export async function runChaos(options: ChaosOptions): Promise<RunResult> {
   options.observer?.onPhase('checking the history');
   const result = await judgeRun(files.directory);
   // The data directories help to investigate a failure, but they are large.
-  const owners = result.verdict === 'PASS' ? [...nodes, 'archive', 'restored/n1'] : [];
+  const owners = result.verdict === 'PASS' ? [...nodes, 'archive', 'lost', 'restored/n1'] : [];
   for (const owner of owners) await rm(join(files.cluster, owner, 'data'), { recursive: true, force: true });
   return result;
 }
@@ -85,7 +86,7 @@ interface RunContext {
   readonly ledger: Ledgerline;
 }
 
-type Instances = Pick<FaultContext, 'services' | 'traffic' | 'gateways'>;
+type Instances = Pick<FaultContext, 'services' | 'traffic' | 'gateways' | 'siteClients'>;
 
 class ChaosRun {
   readonly #options: ChaosOptions;
@@ -99,6 +100,7 @@ class ChaosRun {
   #callCount = 0;
   /** The cluster has already had its full time to recover, and did not. */
   #hasFailedRecovery = false;
+  #siteLoss: SiteLoss | undefined;
 
   constructor(options: ChaosOptions, files: RunFiles) {
     this.#options = options;
@@ -118,7 +120,7 @@ class ChaosRun {
       target = await (options.openTarget ?? ((record) => this.#startLocal(record)))(this.#recordEvent);
       monitor = new Monitor(target, this.#recordEvent);
       await monitor.recovered(this.#signal);
-      await using ledger = await Ledgerline.connect(target.url, { ...target.connectOptions, name: 'chaos', deadlineMs: CALL_MS });
+      await using ledger = await connect(target);
       const { partitions } = await ledger.status({ deadlineMs: CALL_MS });
       const run = planRun({ ...options, nodes: target.nodes().length, partitions: partitions.length }, target.controls);
       await writeFile(this.#files.run, `${JSON.stringify(run, undefined, 2)}\n`);
@@ -156,7 +158,7 @@ class ChaosRun {
     using _interruption = addAbortListener(this.#signal, () =>
       this.#recordEvent({ kind: 'error', time: now(), message: messageOfAbort(this.#signal) }),
     );
-    let workloads: { stop(): Promise<void> } | undefined;
+    let workloads: Workloads | undefined;
     try {
       await this.#stage('injecting faults', async () => {
         const gateway = await gateways?.start();
@@ -165,7 +167,8 @@ class ChaosRun {
         const recorders = { record: this.#recordCall, recordEvent: this.#recordEvent };
         workloads = await startWorkloads({ names, target, rate, seed, prefix, gateway, ...this.#options.workloadSize, ...recorders });
         const instances = { services: application.instances, traffic: application.endpoints.traffic, gateways: gateways?.instances };
-        await this.#injectFaults(context, instances, AbortSignal.any([this.#signal, failed.signal]));
+        const siteClients = this.#siteClients(application, gateways, workloads);
+        await this.#injectFaults(context, { ...instances, siteClients }, AbortSignal.any([this.#signal, failed.signal]));
       });
       await this.#stage('healing the cluster', () => Promise.all([this.#heal(context), gateways?.instances.heal()]));
       await this.#stage('stopping the load', () => Promise.all([application.stopLoad(), workloads?.stop()]));
@@ -176,11 +179,28 @@ class ChaosRun {
       if (run.application?.check !== undefined && !this.#signal.aborted) await this.#stage('running --check', () => application.check());
       // The service and the gateways stop first, because they could still write, and resolving a key voids it.
       await Promise.all([application.close(), gateways?.instances.close()]);
-      await this.#stage('resolving unknown outcomes', () => resolveUnknown({ ledger, files, prefix, record: this.#recordCall, signal }));
-      await this.#stage('reading the log of every node', () => collectReplicas({ target, ledger, files, prefix, from, signal }));
+      const loss = this.#siteLoss;
+      // A restored cluster refuses the old client. If it is unreachable, the stages report that.
+      await using restored = loss && (await connect(target).catch(() => undefined));
+      const source = { ledger: restored ?? ledger, files, prefix, signal };
+      await this.#stage('resolving unknown outcomes', () => resolveUnknown({ ...source, loss, record: this.#recordCall }));
+      await this.#stage('reading the log of every node', () => collectReplicas({ ...source, target, from }));
     } finally {
       await Promise.all([application.close(), gateways?.instances.close()]);
     }
+  }
+
+  #siteClients(application: UserApplication, gateways: Gateways | undefined, workloads: Workloads): SiteClients {
+    const { service, load, resubmit } = this.#options.application ?? {};
+    const history = { files: this.#files, record: this.#recordCall, flushHistory: () => this.#history.flush() };
+    return {
+      bank: new BankRecords({ ...history, stopWorkloads: () => workloads.stop() }),
+      record: this.#recordEvent,
+      needsRequests: service !== undefined && load !== undefined && resubmit === undefined,
+      resubmit: async () => {
+        if (resubmit !== undefined) await (gateways?.whileReconciling((url) => application.resubmit(url)) ?? application.resubmit());
+      },
+    };
   }
 
   async #injectFaults({ run, target, monitor, ledger }: RunContext, instances: Instances, signal: AbortSignal): Promise<void> {
@@ -235,6 +255,7 @@ class ChaosRun {
   readonly #recordEvent: RecordEvent = (event) => {
     if (event.kind === 'error' || (event.kind === 'check' && !event.passed)) this.#hasFailed = true;
     if (event.kind === 'check' && event.name === 'recovery' && !event.passed) this.#hasFailedRecovery = true;
+    if (event.kind === 'site-loss') this.#siteLoss = event;
     this.#events.write(event);
     this.#events.flush();
     this.#options.observer?.onEvent(event);
@@ -246,6 +267,10 @@ class ChaosRun {
     for (const listener of this.#listeners) listener(call);
     this.#options.observer?.onCall(call);
   };
+}
+
+function connect(target: Target): Promise<Ledgerline> {
+  return Ledgerline.connect(target.url, { ...target.connectOptions, name: 'chaos', deadlineMs: CALL_MS });
 }
 
 /** The first offset of each partition that belongs to the run. A run without a prefix owns the whole log. */

@@ -50,14 +50,14 @@ export const runChaos: typeof api.runChaos = async (options = {}) => {
 
 function flagsOf(settings: Omit<api.ChaosOptions, 'cwd' | 'env' | 'signal'>): string[] {
   const { durationMs, maxUnavailableMs, faults, workloads, uniqueTags, tls, gateway, archive, load, check, ...others } = settings;
-  const { seed, rate, nodes, partitions, out, service, instances, grants = [], url, commands, confirm, ...unknown } = others;
+  const { seed, rate, nodes, partitions, out, service, instances, resubmit, grants = [], url, commands, confirm, ...unknown } = others;
   const [misspelled] = Object.keys(unknown);
   if (misspelled !== undefined) throw new LedgerlineError('INVALID', `runChaos has no option '${misspelled}'`);
   if (!Array.isArray(grants)) throw new LedgerlineError('INVALID', 'runChaos: `grants` must be a list');
   const files = typeof tls === 'object' ? tls : undefined;
   checkNames('tls', files, OPTION_NAMES.tls);
   const flags = {
-    ...{ seed, rate, nodes, partitions, out, service, instances, url, commands, confirm },
+    ...{ seed, rate, nodes, partitions, out, service, instances, resubmit, url, commands, confirm },
     duration: durationMs === undefined ? undefined : `${durationMs}ms`,
     'max-unavailable': maxUnavailableMs === undefined ? undefined : `${maxUnavailableMs}ms`,
     faults: faults?.length === 0 ? 'none' : faults,

@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs';
 import { describe, test } from 'node:test';
 import { SERVICE_FAULTS } from '../../cmd/chaos/faults/service-faults.ts';
 import { isCaught, runPythonService, SERVICE_BUGS } from '../planted-bugs/service-bugs.ts';
-import { needs } from '../support/prerequisites.ts';
+import { CLIENT_PYTHON, needs } from '../support/prerequisites.ts';
 import { temporaryDirectory } from '../support/processes.ts';
 
 const SHORT = { seed: 1, durationMs: 2_000, rate: 5, maxUnavailableMs: 120_000 };
@@ -25,6 +25,12 @@ describe('the Python service', { skip: needs('httpx'), concurrency: 2 }, () => {
     const page = readFileSync(report, 'utf8');
     for (const text of ['What the service experienced', 'just after an event', 'delayed a response', '"role":"paused"', '"role":"down"'])
       assert.ok(page.includes(text), text);
+  });
+
+  test('resubmits through a gateway after a site loss, and rewinds its webhooks', async (context) => {
+    const options = { ...SHORT, faults: ['lose-site'], tls: true, resubmit: `'${CLIENT_PYTHON}' resubmit.py` };
+    const { verdict, summary } = await runPythonService(await temporaryDirectory(context), undefined, options);
+    assert.equal(verdict, 'PASS', summary);
   });
 
   for (const bug of SERVICE_BUGS) {

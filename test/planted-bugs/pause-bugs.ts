@@ -22,6 +22,7 @@ export const PAUSE_BUGS = {
     find: "pause.state === 'paused'",
     replace: 'false',
     unit: RESTARTS,
+    chaos: { anomalies: ['duplicate-intent'], flags: { faults: 'lose-site', duration: '1s', rate: '20' } },
   },
   'pause-admits-while-unknown': {
     story: 'A leader admits writes before it has looked up the resume key.',

@@ -122,7 +122,10 @@ export interface ChaosOptions {
   readonly durationMs?: number | undefined;
   /** The seed of the fault schedule and the built-in workloads. Default: random. */
   readonly seed?: number | undefined;
-  /** Names from `ledgerline chaos faults`. An empty list injects none. Default: all that work without root. */
+  /**
+   * Names from `ledgerline chaos faults`. An empty list injects none. Default: all that work without root, except
+   * `lose-site`.
+   */
   readonly faults?: readonly string[] | undefined;
   /** The built-in workloads, which also run beside your service. Default: `['bank']`. */
   readonly workloads?: readonly ('bank' | 'list-append' | 'log')[] | undefined;
@@ -162,6 +165,8 @@ export interface ChaosOptions {
    * `false`.
    */
   readonly check?: string | ((context: ChaosContext) => unknown) | undefined;
+  /** A shell command that resubmits your service's records during the pause of the fault `lose-site`. */
+  readonly resubmit?: string | undefined;
   /** Names of tags, such as `order`. The verdict is FAIL if two payments have the same value for one of them. */
   readonly uniqueTags?: readonly string[] | undefined;
   /** The URL of a staging cluster to test, instead of a local one. It needs `commands` and `confirm`. */

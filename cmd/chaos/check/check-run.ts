@@ -5,6 +5,8 @@ import { isWrite } from '../record/calls.ts';
 import { readLines, readRun } from '../record/read-run.ts';
 import type { CheckResult, RunResult, Verdict } from '../record/result.ts';
 import { runFiles } from '../record/run-files.ts';
+import type { SiteLoss } from '../record/run-record.ts';
+import { asResubmitted, withoutLostResult } from '../record/site-loss.ts';
 import { checkAvailability } from './availability.ts';
 import { addTo, type Evidence, History } from './evidence.ts';
 import { ANOMALIES, type Anomaly, counted, Findings, type LogPosition, secondsText } from './findings.ts';
@@ -37,7 +39,8 @@ export function checkEvidence(evidence: Evidence): RunResult {
   checkEvents(evidence, history, findings);
   const longestUnavailableMs = Math.round(checkAvailability(evidence, history, findings));
   checkProgress(evidence, history, findings);
-  const unresolved = checkPartitions(evidence, history, findings);
+  const loss = evidence.events.find((event) => event.kind === 'site-loss');
+  const unresolved = checkPartitions(evidence, loss === undefined ? history : historyAfter(loss, evidence), findings);
   const service = checkServiceOutcomes(evidence.events, findings);
   const checks = [...findings.results(loadTransactions(findings.positions(), evidence)), ...liveChecks(evidence.events, history)];
   const counts = countsOf(evidence, history, unresolved);
@@ -46,8 +49,14 @@ export function checkEvidence(evidence: Evidence): RunResult {
   const result = { checks, counts, longestUnavailableMs, ...httpStatusesOf(evidence), ...service };
   const omitted = omissionsOf(evidence, checks);
   const omissions = Object.entries(omitted).map(([kind, names]) => (names.length === 0 ? '' : ` Omitted ${kind}: ${names.join(', ')}.`));
-  const summary = summaryOf({ verdict, ...result }) + omissions.join('') + abandonedWarning(evidence.events);
+  const summary = summaryOf({ verdict, ...result }, loss) + omissions.join('') + abandonedWarning(evidence.events);
   return { verdict, summary, ...result, omitted };
+}
+
+function historyAfter(loss: SiteLoss, evidence: Evidence): History {
+  const calls = evidence.calls.map((call) => asResubmitted(call, loss));
+  const serviceCalls = evidence.serviceCalls.map((file) => file.map((call) => withoutLostResult(call, loss)));
+  return new History({ ...evidence, calls, serviceCalls });
 }
 
 function omissionsOf({ run, events }: Evidence, checks: readonly CheckResult[]): NonNullable<RunResult['omitted']> {
@@ -100,8 +109,10 @@ function loadTransactions(positions: readonly LogPosition[], evidence: Evidence)
 
 const CAUSES_SHOWN_MAX = 3;
 
-function summaryOf({ verdict, checks, counts, longestUnavailableMs, service }: Omit<RunResult, 'summary'>): string {
+function summaryOf({ verdict, checks, counts, longestUnavailableMs, service }: Omit<RunResult, 'summary'>, loss?: SiteLoss): string {
   const scope = `${counted(counts.acknowledged, 'acknowledged write')} and ${counted(counts.faults, 'injected fault')}`;
+  if (verdict === 'PASS' && loss !== undefined)
+    return `Every tested guarantee held across ${scope}: nothing was applied twice, and only the last seconds of the site were lost.`;
   if (verdict === 'PASS') {
     const pause = `The longest interruption of writes was ${secondsText(longestUnavailableMs)}`;
     const isUntested = service !== undefined && !checks.some(({ name }) => name === 'service-outcomes');

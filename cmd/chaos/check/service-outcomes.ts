@@ -12,6 +12,8 @@ export function checkServiceOutcomes(events: readonly RunEvent[], findings: Find
   if (counts === undefined) return {};
   const sumOf = (names: readonly ServiceCount[]): number => names.reduce((sum, name) => sum + counts[name], 0);
   const [writes, unknown] = [sumOf(WRITES), sumOf(UNKNOWN)];
+  // A site loss tests the service by itself. The verdict then names this check as omitted.
+  if (unknown === 0 && events.some(({ kind }) => kind === 'site-loss')) return { service: counts };
   findings.examined('service-outcomes', writes);
   if (writes > 0 && unknown === 0) {
     const reason = `The service made ${counted(writes, 'write')} and met no unknown outcome, so its error handling was not tested`;

@@ -8,6 +8,7 @@ import { CUT_OFF_GATEWAY, GRAY_NODE_FAULTS } from './gray-faults.ts';
 import { NETWORK_FAULTS } from './network-faults.ts';
 import { PROCESS_FAULTS } from './process-faults.ts';
 import { GATEWAY_FAULTS, SERVICE_FAULTS } from './service-faults.ts';
+import { LOSE_SITE } from './site-fault.ts';
 import { ROLL_BACK_VIEW } from './view-fault.ts';
 
 export const FAULTS: readonly Fault[] = [
@@ -22,4 +23,5 @@ export const FAULTS: readonly Fault[] = [
   ROLL_BACK_VIEW,
   ...GATEWAY_FAULTS,
   CUT_OFF_GATEWAY,
+  LOSE_SITE,
 ];

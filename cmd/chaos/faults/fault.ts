@@ -2,9 +2,11 @@
 import type { Ledgerline, StorageStatus } from '@ledgerline/client';
 import type { Random } from '../../shared/random.ts';
 import type { Call } from '../record/calls.ts';
+import type { RecordEvent } from '../record/run-record.ts';
 import type { Service } from '../service/service.ts';
 import type { ControlName, Target } from '../targets/target.ts';
 import type { Traffic } from '../traffic/traffic.ts';
+import type { BankRecords } from '../workloads/bank-records.ts';
 
 export interface Fault {
   /** Its name in `--faults`. */
@@ -35,6 +37,7 @@ export interface FaultContext {
   readonly services: Service | undefined;
   readonly traffic?: Traffic | undefined;
   readonly gateways?: Service | undefined;
+  readonly siteClients?: SiteClients | undefined;
   readonly viewsDirectory?: string | undefined;
   /** The limit of `--max-unavailable`. */
   readonly maxUnavailableMs?: number | undefined;
@@ -47,6 +50,16 @@ export interface FaultContext {
   end(): void;
   /** Calls `listener` for each call of the built-in workloads that finishes, until `inject` returns. */
   onCall(listener: (call: Call) => void): void;
+}
+
+/** What `lose-site` needs from the run. */
+export interface SiteClients {
+  readonly bank: BankRecords;
+  readonly record: RecordEvent;
+  /** Only the redelivered requests of the load can bring back the lost writes of the user's service. */
+  readonly needsRequests: boolean;
+  /** Runs the command of `--resubmit`, if there is one. */
+  resubmit(): Promise<void>;
 }
 
 export interface FaultOutcome {

@@ -6,6 +6,7 @@ import { type Call, now } from '../record/calls.ts';
 import type { RecordEvent, Step } from '../record/run-record.ts';
 import { FAULTS } from './catalog.ts';
 import { type Fault, type FaultContext, type FaultOutcome, RecoveryError } from './fault.ts';
+import { LOSE_SITE } from './site-fault.ts';
 
 /** A step this far behind schedule is skipped to bound the drift, unless one of its faults has not occurred yet. */
 const LATENESS_MS_MAX = 5_000;
@@ -13,7 +14,7 @@ const LATENESS_MS_MAX = 5_000;
 export interface InjectorOptions
   extends Pick<
     FaultContext,
-    'target' | 'monitor' | 'ledger' | 'services' | 'traffic' | 'gateways' | 'viewsDirectory' | 'maxUnavailableMs' | 'signal'
+    'target' | 'monitor' | 'ledger' | 'services' | 'traffic' | 'gateways' | 'siteClients' | 'viewsDirectory' | 'maxUnavailableMs' | 'signal'
   > {
   readonly record: RecordEvent;
   /** Subscribes to the finished calls of the built-in workloads. Returns a function that unsubscribes. */
@@ -50,8 +51,11 @@ export async function runSchedule(schedule: readonly Step[], options: InjectorOp
     signal.throwIfAborted();
     record({ kind: 'recovered', time: now(), step });
   };
+  // It ends the built-in load, which the repeated faults still need.
+  const last = schedule.find(({ faults }) => faults.some(({ name }) => name === LOSE_SITE.name));
   try {
     for (const [step, { atMs, faults }] of schedule.entries()) {
+      if (schedule[step] === last) continue;
       const latenessMs = now() - startedAt - atMs;
       if (latenessMs > LATENESS_MS_MAX && faults.every(({ name }) => occurred.has(name))) {
         record({ kind: 'skipped', time: now(), step });
@@ -63,6 +67,10 @@ export async function runSchedule(schedule: readonly Step[], options: InjectorOp
     const onInapplicable = ({ name }: PostponedFault): void => record({ kind: 'inapplicable', time: now(), name });
     const repeated = [...new Map([...postponed, ...unproven]).values()].filter(({ shouldRepeat }) => shouldRepeat?.() ?? true);
     for (const [at, fault] of repeated.entries()) await runAndRecover(schedule.length + at, [fault], { onInapplicable });
+    if (last === undefined) return;
+    await sleep(Math.max(0, startedAt + last.atMs - now()), undefined, { signal });
+    names = [LOSE_SITE.name];
+    await runStep(schedule.indexOf(last), last.faults, { ...options, onInapplicable });
   } catch (error) {
     if (!signal.aborted) recordFailure(error, names.join(' and '), record);
     await target.heal().catch((cause: unknown) => recordFailure(cause, 'healing the cluster', record));

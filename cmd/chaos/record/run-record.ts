@@ -45,6 +45,7 @@ export const runSchema = z.object({
       grants: z.array(z.custom<AccountGrantInput>((grant) => typeof Object(grant).name === 'string')).optional(),
       load: z.string().optional(),
       check: z.string().optional(),
+      resubmit: z.string().optional(),
     })
     .optional(),
   schedule: z.array(stepSchema),
@@ -98,6 +99,8 @@ export const eventSchema = z.discriminatedUnion('kind', [
     /** The observation that proves the effect, or the one that was missing. */
     evidence: z.string(),
   }),
+  /** `lose-site` began its backup at `backupTime`. Results until `time` are those of the old cluster. */
+  z.object({ kind: z.literal('site-loss'), time: z.number(), backupTime: z.number(), restoredOffsets: z.array(z.int()) }),
   /** All nodes had caught up after a step, and clients could write again. */
   z.object({ kind: z.literal('recovered'), time: z.number(), step: z.int() }),
   /** A step was left out because the run was far behind its schedule. Each of its faults had occurred before. */
@@ -152,6 +155,7 @@ export type Step = z.infer<typeof stepSchema>;
 export type Run = z.infer<typeof runSchema>;
 export type RunEvent = z.infer<typeof eventSchema>;
 export type FaultEvent = Extract<RunEvent, { kind: 'fault' }>;
+export type SiteLoss = Extract<RunEvent, { kind: 'site-loss' }>;
 export type Replica = z.infer<typeof replicasSchema>[number];
 
 /** The `node` of the replica that a run restores from its archive. */

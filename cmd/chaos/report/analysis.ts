@@ -76,7 +76,9 @@ function loadPeriod(events: readonly RunEvent[]): Period {
   const timeOf = (event: RunEvent | undefined): number => (event?.kind === 'fault' ? event.end : (event?.time ?? 0));
   const load = (state: string) => events.find((event) => event.kind === 'load' && event.state === state);
   const start = timeOf(load('started') ?? events[0]);
-  return { start, end: Math.max(start + INTERVAL_MS_MIN, timeOf(load('stopped') ?? events.at(-1))) };
+  // This fault stops the built-in load before it begins.
+  const siteLoss = events.find((event) => event.kind === 'fault' && event.name === 'lose-site');
+  return { start, end: Math.max(start + INTERVAL_MS_MIN, timeOf(siteLoss), timeOf(load('stopped') ?? events.at(-1))) };
 }
 
 function nodeLanes(events: readonly RunEvent[], secondsOf: (time: number) => number): Lane[] {

@@ -48,14 +48,30 @@ export class Gateways {
   constructor(options: GatewaysOptions) {
     this.#options = options;
     this.#program = options.program ?? MAIN;
-    const { files, record } = options;
+    this.instances = this.#createService({ isReconciling: false });
+  }
+
+  /** Runs `work` with the URL of a further gateway, which can write to a paused cluster. */
+  async whileReconciling(work: (url: string) => Promise<void>): Promise<void> {
+    const gateway = this.#createService({ isReconciling: true });
+    try {
+      await work(await this.#launch(gateway));
+    } finally {
+      await gateway.close();
+    }
+  }
+
+  #createService({ isReconciling }: { readonly isReconciling: boolean }): Service {
+    const { files, record } = this.#options;
     const command = [process.execPath, '--import', import.meta.resolve('#bin/node-agent.mjs'), this.#program, 'gateway'];
-    this.instances = new Service({
+    if (isReconciling) command.push('--reconcile');
+    return new Service({
       kind: 'gateway',
-      count: GATEWAYS.length,
+      count: isReconciling ? 1 : GATEWAYS.length,
       hasLoad: true,
       limits: { ...LIMITS, firstListenMs: LIMITS.restartMs, serviceStopMs: STOP_MS },
-      record,
+      // The timeline shows only the usual gateways.
+      record: isReconciling ? () => undefined : record,
       onFailure: (message) => record({ kind: 'error', time: now(), message }),
       spawn: (name, _start, { PORT }) =>
         new ShellProcess({
@@ -63,7 +79,7 @@ export class Gateways {
           command: `exec ${shellLine([...command, '--listen', `127.0.0.1:${PORT}`, ...this.#flags()])}`,
           directory: files.directory,
           environment: { ...this.#environment, [AGENT_VARIABLE]: JSON.stringify({ skewMs: 0, source: name } satisfies AgentSettings) },
-          outputFile: join(files.output, `${name}.log`),
+          outputFile: join(files.output, `${isReconciling ? 'gateway-reconcile' : name}.log`),
         }),
     });
   }
@@ -72,8 +88,12 @@ export class Gateways {
   async start(): Promise<GatewayAddress> {
     await mkdir(this.#options.files.output, { recursive: true });
     const credentials = this.#options.run.isTls ? await this.#createCredentials() : undefined;
-    const { CHAOS_SERVICE_URL: url = '' } = await this.instances.launch();
-    return credentials === undefined ? { url } : { url: url.replace('http:', 'https:'), credentials };
+    return { url: await this.#launch(this.instances), ...(credentials && { credentials }) };
+  }
+
+  async #launch(service: Service): Promise<string> {
+    const { CHAOS_SERVICE_URL: url = '' } = await service.launch();
+    return this.#options.run.isTls ? url.replace('http:', 'https:') : url;
   }
 
   #flags(): string[] {

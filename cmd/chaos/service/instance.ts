@@ -50,10 +50,13 @@ export class Instance {
     return this.#attempt(this.#options.limits.firstListenMs);
   }
 
-  /** Starts the instance unless it is running. It may exit while the cluster is unavailable, so this retries. */
-  ensureRunning(): Promise<void> {
+  /**
+   * Starts the instance unless it is running. It may exit while the cluster is unavailable, so this retries. The time
+   * limit starts again after each attempt that began while `isExcused`.
+   */
+  ensureRunning(isExcused = () => false): Promise<void> {
     if (this.#restarting === undefined && this.#process?.isRunning !== true) {
-      this.#restarting = this.#restart().finally(() => {
+      this.#restarting = this.#restart(isExcused).finally(() => {
         this.#restarting = undefined;
       });
     }
@@ -114,12 +117,14 @@ export class Instance {
     await this.#restarting;
   }
 
-  async #restart(): Promise<void> {
+  async #restart(isExcused: () => boolean): Promise<void> {
     const { limits, onFailure } = this.#options;
-    const end = performance.now() + limits.restartMs;
+    let end = performance.now() + limits.restartMs;
     while (!this.#isClosed) {
+      const wasExcused = isExcused();
       const problem = await this.#attempt(this.#hasListened ? end - performance.now() : SETTLE_MS);
       if (problem === undefined || this.#isClosed) return;
+      if (wasExcused) end = performance.now() + limits.restartMs;
       if (performance.now() + BACKOFF_MS >= end) return onFailure(`${this.#options.subject} did not start again: ${problem}`);
       await sleep(BACKOFF_MS);
     }

@@ -12,6 +12,7 @@ export interface Limits {
   readonly loadStopMs: number;
   /** The time for an instance to exit after SIGTERM. */
   readonly serviceStopMs: number;
+  /** The time for `--check`, and for `--resubmit`. */
   readonly checkMs: number;
 }
 

@@ -1,8 +1,12 @@
-// The TCP load balancer between the user's load generator and the instances of the service. It parses no protocol: data
+// The TCP load balancer between the user's load generator and the instances of the service. It takes any protocol: data
 // from the load generator is a request, and data from an instance is a response. Faults use it to interrupt requests
-// that are in flight.
+// that are in flight, and to redeliver HTTP requests.
 import { once } from 'node:events';
-import { connect, createServer, type Socket } from 'node:net';
+import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
+import { type HttpRequest, RequestTracker, resend } from './http-requests.ts';
+
+/** Sends a request again. Returns false if it got no final response. */
+export type Delivery = (signal: AbortSignal) => Promise<boolean>;
 
 export interface Interception {
   /** A request is on its way to an instance, or the instance has begun to respond. */
@@ -35,6 +39,7 @@ export class LoadBalancer {
   readonly #sockets = new Set<Socket>();
   readonly #connections = new Set<Connection>();
   readonly #interceptors = new Set<Interception & { resolve(backend: string): void }>();
+  #onSettled: ((request: HttpRequest) => void) | undefined;
 
   constructor(backends: readonly Backend[]) {
     this.#backends = backends;
@@ -71,6 +76,17 @@ export class LoadBalancer {
     });
   }
 
+  /** Reports each HTTP write that gets a final response, until the result is disposed. */
+  capture(listener: (delivery: Delivery) => void): Disposable {
+    const { port } = this.#server.address() as AddressInfo;
+    this.#onSettled = (request) => listener((signal) => resend(request, port, signal));
+    return {
+      [Symbol.dispose]: () => {
+        this.#onSettled = undefined;
+      },
+    };
+  }
+
   close(): void {
     this.#server.close();
     for (const socket of this.#sockets) socket.destroy();
@@ -93,14 +109,18 @@ export class LoadBalancer {
   #forward(client: Socket, upstream: Socket, backend: string): void {
     const connection: Connection = { backend, isAwaitingResponse: false, responseReads: 0 };
     this.#connections.add(connection);
+    const tracker = new RequestTracker();
     // This listener precedes the pipe's, so it can close the connection before the response is forwarded.
-    upstream.on('data', () => {
+    upstream.on('data', (chunk: Buffer) => {
+      const settled = tracker.handleResponseData(chunk);
+      if (settled !== undefined) this.#onSettled?.(settled);
       connection.responseReads = connection.isAwaitingResponse ? 1 : connection.responseReads + 1;
       if (connection.isAwaitingResponse && this.#maybeIntercept('response', backend)) client.destroy();
       else connection.isAwaitingResponse = false;
     });
     upstream.pipe(client).pipe(upstream);
-    client.on('data', () => {
+    client.on('data', (chunk: Buffer) => {
+      tracker.handleRequestData(chunk);
       if (connection.isAwaitingResponse) return;
       connection.isAwaitingResponse = true;
       this.counts.requests++;

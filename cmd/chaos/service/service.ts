@@ -57,7 +57,7 @@ export class Service {
   }
 
   /** Absent before `launch`. */
-  get balancer(): Pick<LoadBalancer, 'unhealthy' | 'streamingBackend'> | undefined {
+  get balancer(): Pick<LoadBalancer, 'unhealthy' | 'streamingBackend' | 'capture'> | undefined {
     return this.#balancer;
   }
 
@@ -90,10 +90,11 @@ export class Service {
     return this.#balancer?.inFlight(name) ?? 0;
   }
 
-  async heal(): Promise<void> {
+  /** See `Instance.ensureRunning`. */
+  async heal(isExcused?: () => boolean): Promise<void> {
     if (this.launchedAt === undefined) return;
     for (const instance of this.#instances) instance.resume();
-    await Promise.all(this.#instances.map((instance) => instance.ensureRunning()));
+    await Promise.all(this.#instances.map((instance) => instance.ensureRunning(isExcused)));
   }
 
   /** Returns an error message if the load has tried to connect, but no instance has ever opened its port. */

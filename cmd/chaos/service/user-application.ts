@@ -1,4 +1,4 @@
-// Runs the commands of `--service`, `--load` and `--check`, and records their results as events.
+// Runs the commands of `--service`, `--load`, `--resubmit` and `--check`, and records their results as events.
 // docs/chaos-service.md describes their life cycle, and links to their environment variables.
 import { mkdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
@@ -41,6 +41,7 @@ export class UserApplication {
   #serviceVariables: Record<string, string> = {};
   /** The current execution of the load or the check. */
   #process: ShellProcess | undefined;
+  #resubmission: ShellProcess | undefined;
   #loading: Promise<void> | undefined;
   #reachabilityTimer: NodeJS.Timeout | undefined;
   #isLoadStopping = false;
@@ -82,6 +83,20 @@ export class UserApplication {
     this.#reachabilityTimer = setInterval(() => void this.#checkReachable(), this.#limits.firstListenMs);
   }
 
+  /** Runs the user's resubmission, while the restored cluster is paused. */
+  async resubmit(gatewayUrl?: string): Promise<void> {
+    const command = this.#options.settings?.resubmit;
+    if (command === undefined || this.#isClosed) return;
+    const variables = gatewayUrl === undefined ? {} : { LEDGERLINE_HTTP: gatewayUrl };
+    const resubmission = this.#spawn(command, { name: 'resubmit', start: 1, variables });
+    this.#resubmission = resubmission;
+    const isInTime = await settlesWithin(resubmission.exited, this.#limits.checkMs);
+    const exit = await resubmission.kill();
+    if (exit.status === 0) return;
+    const problem = isInTime ? describeExit(exit) : `did not finish within ${timeAmount(this.#limits.checkMs)}`;
+    this.#recordError(`The command of --resubmit ${problem}. ${resubmission.quoteOutput()}`);
+  }
+
   /** Restarts or resumes every instance, asks the load generator to finish, and waits until it has. */
   async stopLoad(): Promise<void> {
     await this.instances?.heal();
@@ -109,7 +124,7 @@ export class UserApplication {
   async close(): Promise<void> {
     this.#isClosed = true;
     clearInterval(this.#reachabilityTimer);
-    await Promise.all([this.#process?.kill(), this.instances?.close(), this.#loading]);
+    await Promise.all([this.#process?.kill(), this.#resubmission?.kill(), this.instances?.close(), this.#loading]);
     this.endpoints.close();
   }
 

@@ -7,6 +7,7 @@ import { type DevAddresses, DevCluster, type NodeExit } from '../../testkit/dev-
 import { now } from '../record/calls.ts';
 import type { RecordEvent } from '../record/run-record.ts';
 import { LocalArchive } from './local-archive.ts';
+import { localSite } from './local-site.ts';
 import { PROXY_HOST } from './proxy.ts';
 import { ProxyThread } from './proxy-thread.ts';
 import { type ControlName, type Controls, type LinkRule, linksBetween, type Target } from './target.ts';
@@ -44,6 +45,7 @@ export function localControls(): ControlName[] {
     'clocks',
     'impairments',
     'disks',
+    'site',
     ...(canMountVolumes() ? (['volumes'] as const) : []),
   ];
 }
@@ -128,6 +130,7 @@ class LocalTarget implements Target {
       onUnexpectedExit: (exit) => void this.#track(this.#recordExit(exit)),
       ...(program === undefined ? {} : { program: () => program }),
     });
+    this.controls.site = localSite(this.#prepared, { directory, program, clientEnvironment: this.clientEnvironment });
     for (const node of this.nodes()) await this.#volumes?.mount(node);
     for (const node of this.nodes()) this.#startNode(node);
   }

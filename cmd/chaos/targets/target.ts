@@ -57,6 +57,16 @@ export interface Controls {
   /** Present if every node has a file system of its own, which needs root. */
   readonly volumes?: { fill(node: string): Promise<void>; free(node: string): Promise<void> };
   readonly archive?: ArchiveControl;
+  readonly site?: SiteControl;
+}
+
+/** Each method runs the command of the same name, and rejects with its output if it fails. */
+export interface SiteControl {
+  saveBackup(): Promise<void>;
+  /** Replaces the data of all nodes, which must be stopped, with a paused restore of the backup. */
+  restore(): Promise<void>;
+  reconcile(): Promise<void>;
+  resume(): Promise<void>;
 }
 
 export type StoreState = 'healthy' | 'down' | 'slow' | 'unmounted';

@@ -11,7 +11,8 @@ import { keyJson, transactionJson } from '../../../rpc/formats/transaction-json.
 import { type Call, isWrite } from '../record/calls.ts';
 import { readHistory } from '../record/read-run.ts';
 import type { RunFiles } from '../record/run-files.ts';
-import type { Replica } from '../record/run-record.ts';
+import type { Replica, SiteLoss } from '../record/run-record.ts';
+import { withoutLostResult } from '../record/site-loss.ts';
 import type { Target } from '../targets/target.ts';
 import { ArchiveEvidence, type ReplicaSource } from './archive-evidence.ts';
 import { type HistoryKey, Recorder } from './recorder.ts';
@@ -27,14 +28,26 @@ export interface ResolveOptions {
   readonly files: RunFiles;
   /** Keys without this prefix are left alone, because resolving a key can void it. Default: all keys. */
   readonly prefix?: string | undefined;
+  /** The results that the user's commands lost in it are in doubt again. */
+  readonly loss?: SiteLoss | undefined;
+  /** See `Recorder`. */
+  readonly idPrefix?: string;
   readonly record: (call: Call) => void;
   readonly signal: AbortSignal;
 }
 
 /** Resolves every key of the histories whose outcome is still unknown. It gives up if the cluster stops responding. */
-export async function resolveUnknown({ ledger, files, prefix = '', record, signal }: ResolveOptions): Promise<void> {
-  const recorder = new Recorder(record, 'resolve-');
-  const pending = (await keysInDoubt(files)).filter(({ key }) => key.startsWith(prefix));
+export async function resolveUnknown({
+  ledger,
+  files,
+  prefix = '',
+  loss,
+  idPrefix = 'resolve-',
+  record,
+  signal,
+}: ResolveOptions): Promise<void> {
+  const recorder = new Recorder(record, idPrefix);
+  const pending = (await keysInDoubt(files, loss)).filter(({ key }) => key.startsWith(prefix));
   const work = async (): Promise<void> => {
     for (let next = pending.pop(); next !== undefined && !signal.aborted; next = pending.pop()) {
       const options = { deadlineMs: PROGRESS_MS, signal };
@@ -55,13 +68,14 @@ async function isCommittedAsGenerated(ledger: Ledgerline, { key, partition }: Hi
 }
 
 /** `isGenerated` is absent if the key may be of either kind. */
-async function keysInDoubt(files: RunFiles): Promise<HistoryKey[]> {
+async function keysInDoubt(files: RunFiles, loss: SiteLoss | undefined): Promise<HistoryKey[]> {
   const others = (await readdir(files.histories).catch(() => [])).filter((name) => name.endsWith('.ndjson'));
   const inDoubt = new Map<string, HistoryKey>();
   const settled = new Set<string>();
   for (const path of [files.history, ...others.map((name) => join(files.histories, name))]) {
     // The checker reports malformed lines.
-    for (const call of await readHistory(path, path, [])) {
+    for (const recorded of await readHistory(path, path, [])) {
+      const call = path === files.history ? recorded : withoutLostResult(recorded, loss);
       if (!('key' in call)) continue;
       const { key, partition = 1, outcome } = call;
       // The built-in workloads never use a named key of this form, but a user's service may.

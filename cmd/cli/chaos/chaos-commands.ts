@@ -19,7 +19,7 @@ const COMMON = {
 const RUN_FLAGS = {
   duration: { ...text('Minimum duration of the load, e.g. 90s or 1h'), default: '60s' },
   seed: text('Seed of the fault schedule and the workloads (default random)'),
-  faults: text('Comma-separated faults, or none (default all that work without root)'),
+  faults: text('Comma-separated faults, or none (default all that work without root, except lose-site)'),
   workload: { ...text('Comma-separated workloads: bank, list-append, log'), default: 'bank' },
   rate: { ...text('Operations per second, whether or not the cluster keeps up'), default: '200' },
   'max-unavailable': { ...text('Longest allowed time without an acknowledged write'), default: '5s' },
@@ -33,6 +33,7 @@ const RUN_FLAGS = {
   grant: texts('Run the service as a scoped caller with this grant, as JSON; if repeated, the instances take them in turn'),
   load: text('Shell command that sends requests to your service'),
   check: text('Shell command that checks your invariant after the load; it passes if it exits with 0'),
+  resubmit: text("Shell command that resubmits your service's records during the pause of the fault lose-site"),
   'unique-tag': text('Comma-separated tag names, such as order; fail if two payments have the same value'),
   url: text('URL of an existing staging cluster to test, instead of a local one'),
   commands: text('YAML file of the commands that stop, start and isolate the nodes of --url'),

@@ -30,7 +30,7 @@ export function parseRunFlags(flags: RunFlags): ChaosSettings {
   const rate = parseInteger(flags.rate, { name: '--rate', min: 1, max: RATE_MAX });
   if ((rate * durationMs) / 1000 > OPERATIONS_MAX)
     throw usageError(`a run is limited to ${OPERATIONS_MAX} operations`, 'lower --rate or --duration, or use several runs');
-  const { nodes = '3', service, load, check } = flags;
+  const { nodes = '3', service, load, check, resubmit } = flags;
   if (nodes !== '3' && nodes !== '5') throw usageError(`--nodes '${nodes}' is not 3 or 5`, 'a cluster needs 3 nodes to tolerate a fault');
   const workloads = parseList(flags.workload, '--workload');
   const unknown = workloads.find((name) => !WORKLOAD_NAMES.includes(name));
@@ -39,7 +39,7 @@ export function parseRunFlags(flags: RunFlags): ChaosSettings {
   if (hasGateway && !workloads.includes('bank')) throw usageError('--gateway needs the bank workload', 'add bank to --workload');
   const instances = parseInteger(flags.instances ?? '2', { name: '--instances', min: 1, max: INSTANCES_MAX });
   const grants = flags.grant && { grants: parseGrants(flags.grant, instances) };
-  const application = { directory: process.cwd(), service, instances, load, check, ...grants };
+  const application = { directory: process.cwd(), service, instances, load, check, ...(resubmit && { resubmit }), ...grants };
   return {
     seed: flags.seed === undefined ? randomInt(1, 1_000_000) : parseInteger(flags.seed, { name: '--seed', min: 0, max: 0xffff_ffff }),
     durationMs,
@@ -60,9 +60,9 @@ export function parseRunFlags(flags: RunFlags): ChaosSettings {
 
 function checkCombination(flags: RunFlags): void {
   const given = (...names: (keyof RunFlags)[]) => names.find((name) => flags[name] !== undefined);
-  const blank = (['service', 'load', 'check'] as const).find((name) => flags[name]?.trim() === '');
+  const blank = (['service', 'load', 'check', 'resubmit'] as const).find((name) => flags[name]?.trim() === '');
   if (blank !== undefined) throw usageError(`--${blank} is empty`, 'give it a shell command, or omit it');
-  const ofService = flags.service === undefined ? given('instances', 'grant') : undefined;
+  const ofService = flags.service === undefined ? given('instances', 'grant', 'resubmit') : undefined;
   if (ofService !== undefined) throw usageError(`--${ofService} needs --service`, `add it, or omit --${ofService}`);
   if (flags.url === undefined) {
     if (flags.grant !== undefined && flags.tls !== true)
@@ -71,6 +71,8 @@ function checkCombination(flags: RunFlags): void {
     if (external !== undefined) throw usageError(`--${external} needs --url`, 'give the URL of the staging cluster');
     return;
   }
+  if (flags.faults !== undefined && parseList(flags.faults, '--faults').includes('lose-site'))
+    throw usageError('the fault lose-site destroys its cluster, so it needs a local one', 'omit the fault or --url');
   const local = given('nodes', 'partitions', 'tls', 'gateway', 'archive', 'grant');
   if (local !== undefined) throw usageError(`--${local} applies only to a local cluster`, `omit --${local} or --url`);
 }

@@ -8,7 +8,7 @@ from http.client import HTTPException
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 
-from ledgerline_client import Unsettled
+from ledgerline_client import LedgerlineError, Unsettled
 from pay import connect
 
 CURSOR_FILE = Path(os.environ["CHAOS_DIRECTORY"], "cursor.txt")
@@ -53,12 +53,22 @@ def save_cursor(cursor):
     temporary.replace(CURSOR_FILE)
 
 
-def send_webhooks():
-    with ledger.tail(accounts=["shop"], after=CURSOR_FILE.read_text() if CURSOR_FILE.exists() else None) as tail:
+def follow(**start):
+    with ledger.tail(accounts=["shop"], **start) as tail:
         for transaction in tail:
             if transaction.legs:
                 deliver(transaction)
             save_cursor(tail.place)
+
+
+def send_webhooks():
+    try:
+        follow(after=CURSOR_FILE.read_text() if CURSOR_FILE.exists() else None)
+    except LedgerlineError as error:
+        if error.restored_offset is None:
+            raise
+        # A restore has lost the transaction at the cursor.
+        follow(from_=error.restored_offset + 1)
 
 
 with connect() as setup:

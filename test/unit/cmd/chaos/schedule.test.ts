@@ -7,7 +7,7 @@ import { planSchedule } from '../../../../cmd/chaos/faults/schedule.ts';
 import type { Step } from '../../../../cmd/chaos/record/run-record.ts';
 import { runsOf } from '../../../support/property-runs.ts';
 
-const DEFAULTS = FAULTS.filter(({ needs }) => !needs.some((need) => ['volumes', 'service', 'gateway', 'archive'].includes(need)));
+const DEFAULTS = FAULTS.filter(({ needs }) => !needs.some((need) => ['volumes', 'site', 'service', 'gateway', 'archive'].includes(need)));
 const OF_SERVICE = FAULTS.filter(({ needs }) => needs.includes('service')).map(({ name }) => name);
 const REQUIRED = [...OF_SERVICE, ...FAULTS.map(({ name }) => name).filter((name) => name.startsWith('archive-'))];
 /** The faults that leave every node in service. */

@@ -23,6 +23,12 @@ test('a wrong argument of chaos run is a usage error, and creates no directory',
     [['--gateway', '--workload', 'log'], /--gateway needs the bank workload/],
     [['--url', 'ledgerline://127.0.0.1:1', '--gateway'], /--gateway applies only to a local cluster/],
     [['--workload', 'shop'], /unknown workload 'shop'.*bank, list-append, log/s],
+    [['--faults', 'lose-site', '--url', 'ledgerline://127.0.0.1:1'], /lose-site destroys its cluster/],
+    [['--faults', 'lose-site', '--archive'], /lose-site cannot run with --archive/],
+    [['--faults', 'lose-site', '--workload', 'bank,log'], /lose-site cannot run with the workload log/],
+    [['--faults', 'lose-site,lost-disk'], /lose-site cannot run with lost-disk/],
+    [['--faults', 'lose-site', '--resubmit', 'true'], /--resubmit needs --service/],
+    [['--service', 'true', '--resubmit', 'true'], /--resubmit needs the fault lose-site/],
     [['--nodes', '4'], /not 3 or 5/],
     [['--duration', 'long'], /--duration: 'long' is not a duration/],
     [['--duration', '24h'], /limited to 2000000 operations/],
@@ -70,14 +76,14 @@ test('a directory that has other files is neither reused nor mistaken for a run'
   assert.deepEqual(readdirSync(root), ['notes.txt']);
 });
 
-test('chaos faults lists every fault with its proof, and only full-disk is not a default', async () => {
+test('chaos faults lists every fault with its proof, and only full-disk and lose-site are not defaults', async () => {
   const { code, out } = await commandInProcess(['chaos', 'faults', '-o', 'json']);
   const faults = JSON.parse(out) as { name: string; proof: string; default: boolean }[];
   assert.deepEqual([code, faults.map(({ name }) => name)], [0, FAULTS.map(({ name }) => name)]);
   assert.ok(faults.every(({ proof }) => proof !== ''));
   assert.deepEqual(
     faults.filter((fault) => !fault.default).map(({ name }) => name),
-    ['full-disk'],
+    ['full-disk', 'lose-site'],
   );
 });
 
