@@ -93,7 +93,7 @@ const schema = z.strictObject({
   restore: z
     .strictObject({
       from: z.union([archiveUrl, line.startsWith('/')], 'expected the URL of the old archive, or the absolute path of a backup'),
-      fenced: z.boolean(FENCED).optional(),
+      fenced: z.literal([true, false], FENCED).optional(),
       paused: z.boolean().default(false),
       drill: z.boolean().default(false),
       reconciled: z.boolean().default(false),
