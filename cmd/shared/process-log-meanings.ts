@@ -77,7 +77,7 @@ export const FEED_EVENTS: EventMeanings = {
     'warn',
     'The mirror has moved `lost` transactions after `offset` to `lost_transactions`. Check that they are resubmitted.',
   ],
-  'mirror-publication': ['warn', 'A rewind affects a publication of the mirror. Correct its subscribers as the message says.'],
+  'mirror-publication': ['warn', 'A rewind affects a publication of the mirror. Check its subscribers.'],
   'webhook-rewound': [
     'warn',
     'A restore has lost the checkpoint, so delivery continues after `offset`. Resubmitted payments are sent again.',
