@@ -56,9 +56,9 @@ def void(operator: Ledgerline, record: Record) -> None:
 
 
 def check_sweep(ledger: Ledgerline, record: Record) -> None:
-    """A transfer with `up_to` or `sources` depends on the balances, and its amounts are final once it commits."""
+    """A write with `up_to` or `sources` depends on the balances, and its amounts are final once it commits."""
     request = record["request"]
-    if record["call"] != "transfer" or not (request.get("up_to") or request.get("sources")):
+    if record["call"] not in ("transfer", "hold") or not (request.get("up_to") or request.get("sources")):
         return
     left, parts = request["amount"], []
     payee = ledger.get(request["to"])
@@ -90,7 +90,7 @@ def resubmit(operator: Ledgerline, caller: Ledgerline, record: Record) -> None:
     # The payment met its deadline when it first committed. The deadline is not part of its content.
     request = {name: value for name, value in record["request"].items() if name != "commit_before"}
     result = found or getattr(caller.partition(partition), record["call"])(key=key, **request)
-    amounts = [leg.amount for leg in result.legs]
+    amounts = [part.amount for part in (result.holds if record["call"] == "hold" else result.legs)]
     if amounts != record["amounts"]:
         sys.exit(f"{key} moved {amounts} instead of {record['amounts']}: correct the payment, and then its record")
     if found is None:

@@ -40,7 +40,7 @@ function job(key: string, call: string, request: object, partition = 1) {
 function lastJobs(due: string) {
   const order = { from_: 'ann', to: 'sales', amount: 1200 };
   return [
-    job('shop:hotel', 'hold', { from_: 'bank', to: 'sales', amount: 3000, expires_at: due }),
+    job('shop:hotel', 'hold', { from_: 'bank', to: 'sales', amount: 3000, up_to: true, expires_at: due }),
     job('shop:checkout', 'capture', { hold: 'shop:hotel', amount: 2500 }),
     job('shop:quote', 'transfer', { from_: 'bank', to: 'sales', amount: 700, commit_before: due }),
     ...[1, 2].flatMap((partition) => [

@@ -14,7 +14,8 @@ for job in jobs:
         request[name] = datetime.fromisoformat(request[name].replace("Z", "+00:00"))
     try:
         receipt = getattr(clients[job["caller"]].partition(job["partition"]), job["call"])(key=job["key"], **request)
-        job |= {"result": "committed", "offset": receipt.offset, "amounts": [leg.amount for leg in receipt.legs]}
+        parts = receipt.holds if job["call"] == "hold" else receipt.legs
+        job |= {"result": "committed", "offset": receipt.offset, "amounts": [part.amount for part in parts]}
     except (Declined, Voided):
         job["result"] = "declined"
     print(json.dumps(job))
