@@ -34,6 +34,8 @@ def read_records(path: Path) -> list[Record]:
         except (ValueError, TypeError) as error:
             sys.exit(f"{path}, line {number}: {error}. Nothing was sent")
         records.append(record)
+    if not records:
+        sys.exit(f"{path} has no records: check its export, or omit the file. Nothing was sent")
     return records
 
 
