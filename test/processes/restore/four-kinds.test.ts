@@ -123,7 +123,7 @@ async function reconcileByPage(scope: Cleanups, cluster: DevCluster, { directory
   assert.deepEqual(GATEWAY.slice(1, 3), ['--reconcile', '--listen']);
   const gateway = await startGateway(scope, cluster, { args: ['--reconcile', '--tokens', join(directory, 'tokens.txt')] });
   const flags = RESUBMIT.slice(1, -2).map((word) => (word.startsWith('http:') ? gateway.http : word));
-  const resubmit = (...through: string[]) => python(directory, `client-sdk/python/examples/${RESUBMIT[0]}`, [...flags, ...through]);
+  const resubmit = (...through: string[]) => python(directory, `docs/${RESUBMIT[0]}`, [...flags, ...through]);
   const apply = () => commandsOf(cluster).run(...APPLY.flatMap((word) => (word.startsWith('/') ? source : word)));
   let result = await apply();
   for (; result.code === 1; result = await apply()) {
