@@ -16,6 +16,8 @@ const RESPONSE_MS = 15_000;
 const STOPPING_MS = 3_000;
 /** Reading a response to its end keeps the connection reusable. A longer one is cancelled. */
 const RESPONSE_BYTES_MAX = 64 * 1024;
+/** The 16 KiB of Node.js are too few for a long Content-Security-Policy. Beyond it, only the status line is read. */
+const HEADER_BYTES_MAX = 256 * 1024;
 /** The status decides, so an attempt waits only this long for the body. That of a failure goes into the log. */
 const BODY_MS = { success: 10, failure: 500 };
 /** Bodies that are still read after their attempt, because a disconnect may cancel the receiver's work. */
@@ -82,7 +84,9 @@ export class Destination {
   /** Resolves with the failure, if any. It avoids `fetch`, which needs several times the CPU time. */
   #post(event: WebhookMessage, signal: AbortSignal): Promise<Error | undefined> {
     const headers = { ...HEADERS, ...signedHeaders(this.#keys, event) };
-    const request = (this.#url.protocol === 'https:' ? httpsRequest : httpRequest)(this.#url, { method: 'POST', headers });
+    const options = { method: 'POST', headers, maxHeaderSize: HEADER_BYTES_MAX };
+    const request = (this.#url.protocol === 'https:' ? httpsRequest : httpRequest)(this.#url, options);
+    const rawStatus = watchStatusLine(request);
     const abortAfter = (ms: number, why: string) => setTimeout(() => request.destroy(new Error(why)), ms);
     const timers = [abortAfter(RESPONSE_MS, `no response within ${RESPONSE_MS} ms`)];
     const onStop = (): void => void timers.push(abortAfter(STOPPING_MS, 'the webhook is stopping'));
@@ -90,7 +94,8 @@ export class Destination {
     // The status decides, even if the connection fails afterwards.
     let outcome: { readonly failure: Error | undefined } | undefined;
     let body = (): string => '';
-    request.on('error', (cause) => {
+    request.on('error', (cause: NodeJS.ErrnoException) => {
+      if (cause.code?.startsWith('HPE_')) outcome ??= { failure: handleParseError(cause, rawStatus()) };
       // A host with several addresses fails with one error for each.
       outcome ??= { failure: new Error(messageOf(cause instanceof AggregateError ? cause.errors[0] : cause).trim(), { cause }) };
     });
@@ -125,7 +130,7 @@ export class Destination {
   }
 
   #handleStatus({ statusCode = 0, headers }: IncomingMessage, signal: AbortSignal): Error | undefined {
-    if (statusCode >= 200 && statusCode < 300) return undefined;
+    if (isSuccess(statusCode)) return undefined;
     const message = `the receiver responded with ${statusCode}`;
     if (statusCode === 410) return new Gone(message);
     const pauseMs = retryAfterMs(headers['retry-after'] ?? '', Date.now());
@@ -133,6 +138,51 @@ export class Destination {
     const redirect = statusCode >= 300 && statusCode < 400 ? ', and redirects are not followed' : '';
     return new Rejection(`${message}${redirect}${pauseMs > 0 ? `; pausing for ${Math.ceil(pauseMs / 1000)} s, as Retry-After asks` : ''}`);
   }
+}
+
+function isSuccess(status: number): boolean {
+  return status >= 200 && status < 300;
+}
+
+/**
+ * Keeps the start of the response, because Node.js reports no status if it rejects a header. The returned function
+ * gives the final status, if its line has arrived. `insecureHTTPParser` would accept only some malformed headers, and
+ * reuse a connection whose framing is in doubt.
+ */
+function watchStatusLine(request: ClientRequest): () => number | undefined {
+  const chunks: Buffer[] = [];
+  let bytes = 0;
+  const keep = (chunk: Buffer): void => {
+    if (bytes < HEADER_BYTES_MAX) chunks.push(chunk);
+    bytes += chunk.length;
+  };
+  request.once('socket', (socket) => {
+    // The parser's listener reports its error synchronously, so this one must run first.
+    socket.prependListener('data', keep);
+    const stop = (): void => {
+      socket.removeListener('data', keep);
+      chunks.length = 0;
+    };
+    request.once('response', stop).once('close', stop);
+  });
+  return () => {
+    const text = Buffer.concat(chunks).toString('latin1');
+    const head = text.split(/(?<=\n\r?\n)/).find((one) => !/^HTTP\/1\.[01] 1(?!01)\d\d\s/.test(one)) ?? '';
+    const status = /^HTTP\/1\.[01] ([2-5]\d\d)\s/.exec(head)?.[1];
+    return status === undefined ? undefined : Number(status);
+  };
+}
+
+/** Returns the failure, if any, of a response that Node.js has rejected. It has closed the connection. */
+function handleParseError(cause: NodeJS.ErrnoException, status: number | undefined): Error | undefined {
+  if (status !== undefined && isSuccess(status)) return undefined;
+  const isOverflow = cause.code === 'HPE_HEADER_OVERFLOW';
+  const flaw = isOverflow ? `exceed ${HEADER_BYTES_MAX / 1024} KiB: shorten` : `are malformed (${cause.message}): correct`;
+  const advice = `its headers ${flaw} them in the receiver or its proxy`;
+  if (status !== undefined)
+    return new (status === 410 ? Gone : Rejection)(`the receiver responded with ${status}, and ${advice}`, { cause });
+  if (isOverflow) return new Error(`the response has no final status, and ${advice}`, { cause });
+  return new Error(`the response is not valid HTTP/1.1 (${cause.message}): check the scheme and port of --to, and any proxy`, { cause });
 }
 
 /** Parses seconds or an HTTP date (RFC 9110 §10.2.3). Returns 0 for anything else. */

@@ -79,12 +79,67 @@ describe('an attempt', { concurrency: true }, () => {
     assert.equal(response, `No (left out) (left out) ${'😀'.repeat(175)}`);
   });
 
+  // A shop's long Content-Security-Policy exceeded the 16 KiB of Node.js, so its 200 was retried for ever.
+  test('reads large headers, including Retry-After, and keeps the connection', async (context) => {
+    const sockets = new Set<unknown>();
+    const { deliver } = await setUp(context, (response, { id }) => {
+      sockets.add(response.socket);
+      response.writeHead(Number(id), { 'content-security-policy': 'a'.repeat(250_000), 'retry-after': '7' }).end();
+    });
+    await deliver('200');
+    await assert.rejects(deliver('503'), /503; pausing for 7 s/);
+    assert.equal(sockets.size, 1);
+  });
+
+  for (const [flaw, headers] of Object.entries({
+    'headers beyond the limit': `a: ${'b'.repeat(2_000_000)}\r\n`,
+    'very many headers': 'a: b\r\n'.repeat(200_000),
+    'a control character': 'a: \x01\r\n',
+    'a space in a name': 'a b: c\r\n',
+    'a folded line': 'a: b\r\n c\r\n',
+    'a bare line feed': 'a: b\n',
+    'two lengths': 'content-length: 0\r\ncontent-length: 0\r\n',
+  }))
+    test(`is decided by the status despite ${flaw}`, async (context) => {
+      const { receiver, deliver } = await setUp(context, (response, { id }) => response.socket?.end(`HTTP/1.1 ${id} X\r\n${headers}\r\n`));
+      await deliver('200');
+      await assert.rejects(deliver('410'), Gone);
+      await assert.rejects(deliver('503'), /responded with 503, and its headers (exceed 256 KiB: shorten|are malformed .*: correct) them/);
+      const hints = 'HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 103 Early Hints\r\nlink: </a>\r\n\r\n';
+      receiver.respond = (response) => response.socket?.end(`${hints}HTTP/1.1 204\r\n${headers}\r\n`);
+      await deliver();
+    });
+
+  test('disconnects from endless headers', async (context) => {
+    let isClosed = false;
+    const { deliver } = await setUp(context, ({ socket }) => {
+      const flood = (): void => void socket?.write('a: b\r\n'.repeat(10_000), (error) => error ?? flood());
+      socket?.on('close', () => (isClosed = true)).write('HTTP/1.1 200 OK\r\n', flood);
+    });
+    await deliver();
+    await until(() => isClosed);
+  });
+
+  test('is not acknowledged by a 200 outside the final status line', async (context) => {
+    const { receiver, deliver } = await setUp(context, () => {});
+    for (const [text, message] of [
+      ['HTTP/1.1 2000 OK\r\n\r\n', /^the response is not valid HTTP.*: check the scheme and port of --to/],
+      ['220 ready\r\n\r\nHTTP/1.1 200 OK\r\n\r\n', /^the response is not valid HTTP/],
+      ['HTTP/1.1 103 Early Hints\r\nHTTP/1.1 200 OK\r\n\r\n', /^the response is not valid HTTP/],
+      [`HTTP/1.1 103 Early Hints\r\na: ${'b'.repeat(2_000_000)}\r\n\r\n`, /^the response has no final status.* 256 KiB: shorten/],
+      ['HTTP/1.1 500 Error\r\na b: c\r\n\r\nHTTP/1.1 200 OK\r\n\r\n', /^the receiver responded with 500/],
+    ] as const) {
+      receiver.respond = (response) => response.socket?.end(text);
+      await assert.rejects(deliver(), { message });
+    }
+  });
+
   test('names the cause of a network failure', async (context) => {
     const { receiver, deliver } = await setUp(context, (response) => response.destroy());
     await assert.rejects(deliver(), { message: /^socket hang up$|ECONNRESET/ });
     for (const text of ['HTTP/1.1 101 Switching Protocols\r\nConnection: upgrade\r\nUpgrade: other\r\n\r\n', 'planted\r\n']) {
       receiver.respond = (response) => response.socket?.end(text);
-      await assert.rejects(deliver(), { message: /^the connection closed without a response$|^Parse Error/ });
+      await assert.rejects(deliver(), { message: /^the connection closed without a response$|^the response is not valid HTTP/ });
     }
     const cleanups = new Cleanups();
     const stopped = new Destination(new URL((await Receiver.start(cleanups)).url), [KEY]);
