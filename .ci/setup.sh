@@ -109,6 +109,22 @@ set_up_nginx() {
   nginx -v 2>/dev/null
 }
 
+set_up_nats() {
+  command -v nats-server >/dev/null || unpack nats-server
+}
+
+# It has its own environment, so that Erlang's dependencies cannot change the versions of the other programs. Only the
+# three programs that start it go on PATH.
+set_up_rabbitmq() {
+  if [ -d "$programs/rabbitmq" ]; then return 0; fi
+  note "installing rabbitmq-server"
+  if ! timeout 600 micromamba create -y -p "$programs/rabbitmq" -c conda-forge rabbitmq-server </dev/null >"$programs/rabbitmq.log" 2>&1; then
+    tail -n 5 "$programs/rabbitmq.log" >&2
+    return 1
+  fi
+  mkdir -p "$programs/usr/bin" && ln -s "$programs"/rabbitmq/bin/{rabbitmq-server,erl,epmd} "$programs/usr/bin"
+}
+
 # Builds better-sqlite3 for the Node.js that runs the tests, because its package contains no binary. Optimizing it
 # would take longer than all of its tests.
 set_up_sqlite() {
@@ -163,10 +179,10 @@ set_up_engine() {
   PATH="$programs/bin:$PATH" start_engine
 }
 
-debian=(util-linux) conda=() steps=() sqlite=true
+debian=(util-linux) conda=() steps=() sqlite=true rabbitmq=true
 for prerequisite in "$@"; do
   case "$prerequisite" in
-    OpenSSL | curl | jq | strace | hledger | Chromium) debian+=("${prerequisite,,}") ;;
+    OpenSSL | curl | jq | strace | hledger | Chromium | kcat) debian+=("${prerequisite,,}") ;;
     'GCC with glibc') debian+=(gcc libc6-dev) ;;
     protoc) debian+=(protobuf-compiler) ;;
     'protobuf for Python') debian+=(python3-protobuf) ;;
@@ -191,7 +207,8 @@ for prerequisite in "$@"; do
     oauth2-proxy) conda+=(oauth2-proxy redis-server) ;;
     'a Kubernetes control plane') conda+=(etcd kubernetes-server kubernetes-client) ;;
 
-    PgBouncer | promtool | nginx | Azurite | Ceph) steps+=("${prerequisite,,}") ;;
+    PgBouncer | promtool | nginx | Azurite | Ceph | NATS) steps+=("${prerequisite,,}") ;;
+    RabbitMQ) rabbitmq=set_up_rabbitmq ;;
     PostgreSQL) steps+=(postgres) ;;
     openapi-typescript | quicktype) steps+=(generators) ;;
     'a container engine') steps+=(engine) ;;
@@ -207,7 +224,7 @@ done
 # These run in the background, while the other steps wait for downloads.
 "$sqlite" &
 sqlite_pid=$!
-set_up_conda_programs "${conda[@]}" &
+{ set_up_conda_programs "${conda[@]}" && "$rabbitmq"; } &
 conda_pid=$!
 set_up_debian_programs "${debian[@]}" || missing "the programs from Debian"
 for step in "${steps[@]}"; do "set_up_$step" || missing "$step"; done

@@ -1,0 +1,115 @@
+// Runs nats-server with JetStream on loopback, and reads its streams through the JetStream API.
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { connect, type NatsConnection, type NodeConnectionOptions } from '@nats-io/transport-node';
+import { freePorts } from '../../../cmd/testkit/dev-cluster.ts';
+import type { CleanupScope } from '../processes.ts';
+import {
+  type BrokerMessage,
+  type BrokerOptions,
+  prepareFiles,
+  ServerProcess,
+  type TestBroker,
+  type TestDestination,
+  USERNAME,
+} from './broker.ts';
+
+const REQUEST_MS = 30_000;
+/** How many messages the reader requests at once. */
+const READ_BATCH = 500;
+
+export interface NatsOptions extends BrokerOptions {
+  /** Another kind of authentication: lines for the server's configuration, and the reader's matching options. */
+  readonly authentication?: { readonly configuration: string; readonly reader: NodeConnectionOptions };
+}
+
+export interface TestNats extends TestBroker {
+  /** `settings` are fields of JetStream's stream configuration. */
+  create(name: string, settings?: object): Promise<TestDestination>;
+  /** Calls `$JS.API.OPERATION`, such as `STREAM.PURGE.LEDGER`. Throws if the response is an error. */
+  call<Response>(operation: string, request?: object): Promise<Response>;
+}
+
+interface StreamInfo {
+  readonly state: { readonly messages: number; readonly first_seq: number };
+}
+
+interface StoredMessage {
+  readonly message: { readonly subject: string; readonly hdrs?: string; readonly data?: string };
+}
+
+export async function startNats(outer: CleanupScope, options: NatsOptions = {}): Promise<TestNats> {
+  const { scope, directory, tls, accessFlags } = await prepareFiles(outer, options);
+  const { password, messageBytesMax, authentication } = options;
+  const address = `127.0.0.1:${(await freePorts(1))[0]}`;
+  const configuration = [
+    `listen: "${address}"`,
+    `jetstream { store_dir: "${directory}" }`,
+    tls && `tls { cert_file: "${tls.certificate}", key_file: "${tls.key}", timeout: 30 }`,
+    password && `authorization { user: ${USERNAME}, password: ${JSON.stringify(password)}, timeout: 30 }`,
+    messageBytesMax && `max_payload: ${messageBytesMax}`,
+    authentication?.configuration,
+  ];
+  await writeFile(join(directory, 'nats.conf'), configuration.filter(Boolean).join('\n'));
+  const server = new ServerProcess(scope, ['nats-server', '-c', join(directory, 'nats.conf')]);
+  // Without `host`, the client verifies the certificate of an IP address against `localhost`.
+  const reader = {
+    ...(tls && { tls: { caFile: tls.ca, host: '127.0.0.1' } }),
+    ...(password && { user: USERNAME, pass: password }),
+    ...authentication?.reader,
+  };
+  let connection: NatsConnection;
+  const restart = async () => {
+    await server.start(() => server.log.includes('Server is ready'));
+    const opened = await connect({ servers: address, reconnect: false, ...reader });
+    scope.after(() => opened.close());
+    connection = opened;
+  };
+  await restart();
+
+  const url = `nats://${address}`;
+  const call = async <Response>(operation: string, request?: object): Promise<Response> => {
+    const reply = await connection.request(`$JS.API.${operation}`, request ? JSON.stringify(request) : '', { timeout: REQUEST_MS });
+    const response = reply.json<Response & { error?: { description: string } }>();
+    if (response.error !== undefined) throw new Error(`${operation}: ${response.error.description}`);
+    return response;
+  };
+  const destination = (name: string): TestDestination => ({
+    name,
+    flags: ['--to', url, '--stream', name, '--subject', name, ...accessFlags],
+    count: async () => (await call<StreamInfo>(`STREAM.INFO.${name}`)).state.messages,
+    read: () => readStream(call, name),
+  });
+  return {
+    kind: 'nats',
+    url,
+    accessFlags,
+    call,
+    destination,
+    async create(name, settings) {
+      await call(`STREAM.CREATE.${name}`, { name, subjects: [`${name}.>`], storage: 'file', ...settings });
+      return destination(name);
+    },
+    kill: () => server.kill(),
+    restart,
+    freeze: () => server.signal('SIGSTOP'),
+    thaw: () => server.signal('SIGCONT'),
+  };
+}
+
+async function readStream(call: TestNats['call'], name: string): Promise<BrokerMessage[]> {
+  const { state } = await call<StreamInfo>(`STREAM.INFO.${name}`);
+  const messages: BrokerMessage[] = [];
+  while (messages.length < state.messages) {
+    const length = Math.min(READ_BATCH, state.messages - messages.length);
+    const get = (at: number) => call<StoredMessage>(`STREAM.MSG.GET.${name}`, { seq: state.first_seq + messages.length + at });
+    messages.push(...(await Promise.all(Array.from({ length }, (_, at) => get(at)))).map(decode));
+  }
+  return messages;
+}
+
+function decode({ message: { subject, hdrs = '', data = '' } }: StoredMessage): BrokerMessage {
+  const lines = Buffer.from(hdrs, 'base64').toString();
+  const headers = Object.fromEntries([...lines.matchAll(/^([\w-]+): ?(.*)$/gm)].map(([, name, value]) => [name, value]));
+  return { subject, headers, body: Buffer.from(data, 'base64').toString() };
+}
