@@ -1,5 +1,6 @@
 // The tree of all commands, in the sections and order of the help. Handlers are loaded on demand to keep startup fast.
 import type { Argv } from 'yargs';
+import { WEBHOOK } from '../feeds/delivery/delivery-kind.ts';
 import * as accounts from './accounts/account-commands.ts';
 import * as grants from './accounts/grant-commands.ts';
 import * as audit from './audit/audit-commands.ts';
@@ -93,8 +94,8 @@ const SQL_AND_WEBHOOKS: readonly NamedCommand[] = [
   group('webhook', 'Post transactions to a URL, as signed webhooks', [
     route(webhook.SECRET, async () => (await import('./webhook/print-secret.ts')).runSecret),
     route(webhook.RUN, async () => (await import('./webhook/run-webhook.ts')).runWebhook),
-    route(webhook.STATUS, async () => (await import('./webhook/print-status.ts')).runStatus),
-    route(webhook.MOVE, async () => (await import('./webhook/move-webhook.ts')).runMove),
+    route(webhook.STATUS, async () => (await import('./delivery/print-status.ts')).runStatus.bind(undefined, WEBHOOK)),
+    route(webhook.MOVE, async () => (await import('./delivery/move-delivery.ts')).runMove.bind(undefined, WEBHOOK)),
   ]),
 ];
 

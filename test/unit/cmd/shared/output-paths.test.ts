@@ -5,7 +5,8 @@ import { basename, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { withScratch } from '../../../../cmd/cli/backup/backup-scratch.ts';
 import { withTemporaryDirectory } from '../../../../cmd/cli/common/temporary-directory.ts';
-import { locateDatabase } from '../../../../cmd/feeds/webhook/webhook-database.ts';
+import { locateDatabase } from '../../../../cmd/feeds/delivery/delivery-database.ts';
+import { WEBHOOK } from '../../../../cmd/feeds/delivery/delivery-kind.ts';
 import { parseConfig } from '../../../../cmd/server/server-config.ts';
 import { outputPathOf } from '../../../../cmd/shared/output-paths.ts';
 import { freePorts } from '../../../../cmd/testkit/dev-cluster.ts';
@@ -78,7 +79,7 @@ test('commands refuse to write into a data directory, and leave nothing there', 
     assert.match(err, REFUSED, line);
     assert.equal(code, 2, line);
   }
-  assert.throws(() => locateDatabase({ name: 'orders', database: path }, {}), REFUSED);
+  assert.throws(() => locateDatabase(WEBHOOK, { name: 'orders', database: path }, {}), REFUSED);
   await assert.rejects(
     withScratch({ parent: data, bytes: 0 }, async () => {}),
     REFUSED,

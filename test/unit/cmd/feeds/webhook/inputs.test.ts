@@ -4,9 +4,10 @@ import { writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { Webhook } from 'standardwebhooks';
+import { locateDatabase } from '../../../../../cmd/feeds/delivery/delivery-database.ts';
+import { WEBHOOK } from '../../../../../cmd/feeds/delivery/delivery-kind.ts';
 import { parseDestination, retryAfterMs } from '../../../../../cmd/feeds/webhook/destination.ts';
 import { readSecrets, signedHeaders } from '../../../../../cmd/feeds/webhook/secrets.ts';
-import { locateDatabase } from '../../../../../cmd/feeds/webhook/webhook-database.ts';
 import { describeError } from '../../../../../cmd/shared/exit.ts';
 import { commandInProcess, temporaryDirectory } from '../../../../support/processes.ts';
 
@@ -95,10 +96,10 @@ test('a URL that is invalid or has credentials is refused without being quoted',
 
 test('the database is the flag, then the variable, then a file with the name of the webhook', () => {
   const env = { LEDGERLINE_DATABASE: 'postgresql:///books' };
-  assert.deepEqual(locateDatabase({ name: 'orders' }, {}), { file: resolve('orders.webhook.db') });
-  assert.deepEqual(locateDatabase({ name: 'orders' }, env), { url: 'postgresql:///books' });
+  assert.deepEqual(locateDatabase(WEBHOOK, { name: 'orders' }, {}), { file: resolve('orders.webhook.db') });
+  assert.deepEqual(locateDatabase(WEBHOOK, { name: 'orders' }, env), { url: 'postgresql:///books' });
   for (const database of ['postgres.db', 'state', './a:b@c.db'])
-    assert.deepEqual(locateDatabase({ name: 'orders', database }, env), { file: resolve(database) });
+    assert.deepEqual(locateDatabase(WEBHOOK, { name: 'orders', database }, env), { file: resolve(database) });
 });
 
 test('a mistyped database URL never becomes a file', () => {
@@ -107,11 +108,11 @@ test('a mistyped database URL never becomes a file', () => {
     ...['ann@planted', 'planted:5432', 'host=planted dbname=books', 'sqlite:///planted.db', ':memory:', '$DATABASE_URL'],
     ' postgres://planted/books',
   ])
-    assert.throws(() => locateDatabase({ name: 'orders', database }, {}), usage(/^--database is neither/), database);
-  assert.throws(() => locateDatabase({ name: 'orders' }, { LEDGERLINE_DATABASE: 'a:planted' }), usage(/^LEDGERLINE_DATABASE is/));
-  assert.throws(() => locateDatabase({ name: 'orders', database: 'absent/books' }, {}), usage(/does not exist/));
-  assert.throws(() => locateDatabase({ name: 'orders', database: '.' }, {}), usage(/is a directory/));
-  for (const name of ['../orders', 'Orders', 'a'.repeat(41)]) assert.throws(() => locateDatabase({ name }, {}), usage(/^NAME/));
+    assert.throws(() => locateDatabase(WEBHOOK, { name: 'orders', database }, {}), usage(/^--database is neither/), database);
+  assert.throws(() => locateDatabase(WEBHOOK, { name: 'orders' }, { LEDGERLINE_DATABASE: 'a:planted' }), usage(/^LEDGERLINE_DATABASE is/));
+  assert.throws(() => locateDatabase(WEBHOOK, { name: 'orders', database: 'absent/books' }, {}), usage(/does not exist/));
+  assert.throws(() => locateDatabase(WEBHOOK, { name: 'orders', database: '.' }, {}), usage(/is a directory/));
+  for (const name of ['../orders', 'Orders', 'a'.repeat(41)]) assert.throws(() => locateDatabase(WEBHOOK, { name }, {}), usage(/^NAME/));
 });
 
 test('Retry-After is seconds or an HTTP date, and at most an hour', () => {

@@ -1,4 +1,4 @@
-// The records of a webhook: those of a consumer under `webhook/NAME/`, and its definition, which states what the
+// The records of a delivery: those of a consumer under `KIND/NAME/`, and its definition, which states what the
 // checkpoints apply to. Every write of an instance locks and checks the definition first. An instance with other
 // filters or another cluster therefore cannot advance a checkpoint, even if it was paused during the change.
 import { isDeepStrictEqual } from 'node:util';
@@ -15,10 +15,10 @@ import {
 import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
 import { CommandError, EXIT, usageError } from '../../shared/exit.ts';
 import { shellLine } from '../../shared/shell.ts';
-import { type Activity, activityKey } from './webhook-activity.ts';
-import { SPACE, type WebhookDatabase } from './webhook-database.ts';
+import { type Activity, activityKey } from './delivery-activity.ts';
+import type { DeliveryDatabase } from './delivery-database.ts';
+import type { DeliveryKind } from './delivery-kind.ts';
 
-export const KIND = 'webhook';
 const DEFINITION_VERSION = 1;
 /** An instance that is paused inside a write holds the lock of the definition. It is aborted after this long. */
 const TAKEOVER_MS = 5_000;
@@ -27,7 +27,7 @@ const LOCK_ATTEMPTS_MAX = 30;
 const LOCK_TIMEOUT = '55P03';
 const INSUFFICIENT_PRIVILEGE = '42501';
 
-/** Stored as JSON under `webhook/NAME/definition`. */
+/** Stored as JSON under `KIND/NAME/definition`. */
 interface Definition {
   readonly v: number;
   /** As normalized flags. A `move` to the present position removes them, and the next writer stores its own. */
@@ -55,28 +55,32 @@ export interface Selection {
   readonly partitions: readonly number[];
 }
 
-export interface WebhookIdentity {
+export interface DeliveryName {
+  readonly kind: DeliveryKind;
   readonly name: string;
+}
+
+export interface DeliveryIdentity extends DeliveryName {
   /** The id of the connected cluster. */
   readonly cluster: string;
   /** The `move` command for a hint. */
   readonly moveCommand: (partition: number, offset: number | 'OFFSET') => string;
 }
 
-export class WebhookRecords {
-  readonly #database: WebhookDatabase;
-  readonly #identity: WebhookIdentity;
+export class DeliveryRecords {
+  readonly #database: DeliveryDatabase;
+  readonly #identity: DeliveryIdentity;
   readonly #key: string;
 
-  constructor(database: WebhookDatabase, identity: WebhookIdentity) {
+  constructor(database: DeliveryDatabase, identity: DeliveryIdentity) {
     this.#database = database;
     this.#identity = identity;
-    this.#key = `${KIND}/${identity.name}/definition`;
+    this.#key = `${prefixOf(identity)}/definition`;
   }
 
   /** The checkpoints by partition. */
   async checkpoints(): Promise<ReadonlyMap<number, StoredCheckpoint>> {
-    return (await readRecords(this.#database, (records) => readCheckpoints(records, this.#identity.name))) ?? new Map();
+    return (await readRecords(this.#database, (records) => readCheckpoints(records, this.#identity))) ?? new Map();
   }
 
   /**
@@ -113,13 +117,13 @@ export class WebhookRecords {
 
   /** The store for the consumer. Its writes fail permanently once the definition no longer matches. */
   fencedStore(selection: Selection, activity: Activity): Store<unknown> {
-    const { store, label } = this.#database;
+    const { kind, store, label } = this.#database;
     const fence = async (records: Records): Promise<void> => {
       const definition = await this.#definition(records);
       if (definition === undefined)
-        throw new CommandError(`the checkpoint of the webhook ${this.#identity.name} has disappeared from ${label}`, {
+        throw new CommandError(`the checkpoint of ${labelOf(this.#identity)} has disappeared from ${label}`, {
           code: 'NOT_FOUND',
-          hint: 'restore the database, or run the webhook again and use `ledgerline webhook move`: --from now alone would skip events',
+          hint: `restore the database, or run the ${kind.noun} again and use \`ledgerline ${kind.command} move\`: --from now alone would skip events`,
         });
       await this.#check(records, definition, selection);
       if (definition.filters === undefined) await this.#store(records, { ...definition, filters: selection.filters });
@@ -127,11 +131,11 @@ export class WebhookRecords {
     return {
       write: (_, run, options) =>
         store.write(
-          SPACE,
-          (db, records) => fence(records).then(() => run(db, activity.attachTo(records, `${KIND}/${this.#identity.name}`))),
+          kind.space,
+          (db, records) => fence(records).then(() => run(db, activity.attachTo(records, prefixOf(this.#identity)))),
           options,
         ),
-      read: (_, run) => store.read(SPACE, run),
+      read: (_, run) => store.read(kind.space, run),
       spaces: (prefix) => store.spaces(prefix),
       drop: (space) => store.drop(space),
       isTransient: (error) => store.isTransient(error),
@@ -149,10 +153,10 @@ export class WebhookRecords {
     offset: number,
     caller: string,
   ): Promise<StoredCheckpoint & Readonly<Record<'repeats' | 'releases', boolean>>> {
-    const { name, cluster } = this.#identity;
-    const missing = new CommandError(`${this.#database.label} has no checkpoint of the webhook ${name} in partition ${partition}`, {
+    const { kind, cluster } = this.#identity;
+    const missing = new CommandError(`${this.#database.label} has no checkpoint of ${labelOf(this.#identity)} in partition ${partition}`, {
       code: 'NOT_FOUND',
-      hint: 'check the name, --partition and --database; the first `ledgerline webhook run` creates the checkpoint',
+      hint: `check the name, --partition and --database; the first \`ledgerline ${kind.command} run\` creates the checkpoint`,
     });
     if (!(await this.checkpoints()).has(partition)) throw missing;
     return this.#writeOnce(async (records) => {
@@ -172,14 +176,14 @@ export class WebhookRecords {
         await consumer.reset(one, to, () => isAheadValid, one === partition ? cluster : clusters[one]);
         if ((await consumer.resume(one))?.ahead !== undefined) continue;
         repeats ||= offsetOf(before?.ahead?.through ?? '0') > offsetOf(to);
-        // Skipping an event of a running webhook, or of one's own, must not hand it to another tenant.
+        // Skipping an event of a running delivery, or of one's own, must not hand it to another tenant.
         if (!unlocks && isRunning) continue;
         // Each partition has its own grants, so a change is accepted separately in each.
         if (one !== partition) continue;
         if (unlocks || recorded?.name !== caller) await consumer.forgetCaller(one);
         else await consumer.changeCaller(one, () => ({ ...recorded, changedAt: undefined, lost: undefined }));
       }
-      await records.set(activityKey(`${KIND}/${name}`), undefined);
+      await records.set(activityKey(prefixOf(this.#identity)), undefined);
       await this.#store(records, { filters: unlocks ? undefined : filters, clusters: { ...clusters, [partition]: cluster } });
       const releases = recorded !== undefined && !(await consumer.callers()).has(partition);
       return { position, cluster: previous, repeats, releases };
@@ -188,22 +192,22 @@ export class WebhookRecords {
 
   /** The error for a checkpoint that is not valid in the connected cluster. */
   otherHistory(partition: number, why: string): CommandError {
-    const { name, moveCommand } = this.#identity;
-    return new CommandError(`the webhook ${name} cannot continue in partition ${partition}: ${why}`, {
+    const { moveCommand } = this.#identity;
+    return new CommandError(`${labelOf(this.#identity)} cannot continue in partition ${partition}: ${why}`, {
       code: 'OTHER_HISTORY',
       hint: `check --url and --database. If the cluster was restored, run \`${moveCommand(partition, 'OFFSET')}\` with the first offset that the backup lacks, or with the one after the checkpoint if that is lower`,
     });
   }
 
   async #check(records: Records, { filters, clusters }: Definition, selection: Selection): Promise<void> {
-    const { name, cluster, moveCommand } = this.#identity;
+    const { cluster, moveCommand } = this.#identity;
     if (filters !== undefined && !isDeepStrictEqual(filters, selection.filters)) {
       // The filters always name a partition.
       const partition = Number(filters.at(-1));
       const next = offsetOf((await this.#consumer(records).read(partition)) ?? '0') + 1;
       throw usageError(
-        `the webhook ${name} has the filters \`${shellLine(filters)}\`, and this instance has \`${shellLine(selection.filters)}\``,
-        `to change them, stop all instances, move the webhook to its present position, now with \`${moveCommand(partition, next)}\`, and start the new ones`,
+        `${labelOf(this.#identity)} has the filters \`${shellLine(filters)}\`, and this instance has \`${shellLine(selection.filters)}\``,
+        `to change them, stop all instances, move the ${this.#identity.kind.noun} to its present position, now with \`${moveCommand(partition, next)}\`, and start the new ones`,
       );
     }
     const other = selection.partitions.find((partition) => clusters[partition] !== cluster);
@@ -211,7 +215,7 @@ export class WebhookRecords {
   }
 
   #definition(records: Records): Promise<Definition | undefined> {
-    return readDefinition(records, this.#identity.name);
+    return readDefinition(records, this.#identity);
   }
 
   #store(records: Records, definition: Omit<Definition, 'v'>): Promise<void> {
@@ -219,27 +223,37 @@ export class WebhookRecords {
   }
 
   #consumer(records: Records): ConsumerRecords {
-    return consumerRecords(records, this.#identity.name);
+    return consumerRecords(records, this.#identity);
   }
 
   #writeOnce<T>(run: (records: Records) => Promise<T>): Promise<T> {
-    return once(this.#database, () => this.#database.store.write(SPACE, (_, records) => run(records), { takeoverMs: TAKEOVER_MS }));
+    const { kind, store } = this.#database;
+    return once(this.#database, () => store.write(kind.space, (_, records) => run(records), { takeoverMs: TAKEOVER_MS }));
   }
 }
 
-/** Returns `undefined` if the database has no webhooks. It writes nothing, and creates no file or schema. */
-export function readRecords<T>(database: WebhookDatabase, read: (records: Records) => Promise<T>): Promise<T | undefined> {
-  const { store } = database;
+/** The prefix of its records, which is also its label in metrics. */
+export function prefixOf({ kind, name }: DeliveryName): string {
+  return `${kind.noun}/${name}`;
+}
+
+export function labelOf({ kind, name }: DeliveryName): string {
+  return `the ${kind.noun} ${name}`;
+}
+
+/** Returns `undefined` if the database has no deliveries of its kind. It writes nothing, and creates no file or schema. */
+export function readRecords<T>(database: DeliveryDatabase, read: (records: Records) => Promise<T>): Promise<T | undefined> {
+  const { store, kind } = database;
   return once(database, async () =>
-    (await store.spaces(SPACE)).includes(SPACE) ? store.read(SPACE, (_, records) => read(records)) : undefined,
+    (await store.spaces(kind.space)).includes(kind.space) ? store.read(kind.space, (_, records) => read(records)) : undefined,
   );
 }
 
-export async function readNames(records: Records): Promise<string[]> {
-  return [...(await records.list(`${KIND}/`)).keys()].flatMap((key) => /^\w+\/(\w+)\/definition$/.exec(key)?.[1] ?? []);
+export async function readNames(records: Records, { noun }: DeliveryKind): Promise<string[]> {
+  return [...(await records.list(`${noun}/`)).keys()].flatMap((key) => /^\w+\/(\w+)\/definition$/.exec(key)?.[1] ?? []);
 }
 
-export async function readCheckpoints(records: Records, name: string): Promise<ReadonlyMap<number, StoredCheckpoint>> {
+export async function readCheckpoints(records: Records, name: DeliveryName): Promise<ReadonlyMap<number, StoredCheckpoint>> {
   const found = new Map<number, StoredCheckpoint>();
   for (const [partition, cluster] of Object.entries((await readDefinition(records, name))?.clusters ?? {})) {
     const position = await consumerRecords(records, name).read(Number(partition));
@@ -248,20 +262,20 @@ export async function readCheckpoints(records: Records, name: string): Promise<R
   return found;
 }
 
-export async function readDefinition(records: Records, name: string): Promise<Definition | undefined> {
-  const text = await records.get(`${KIND}/${name}/definition`);
+export async function readDefinition(records: Records, name: DeliveryName): Promise<Definition | undefined> {
+  const text = await records.get(`${prefixOf(name)}/definition`);
   const definition: Definition | undefined = text === undefined ? undefined : JSON.parse(text);
   if (definition === undefined || definition.v === DEFINITION_VERSION) return definition;
-  throw new CommandError(`a later version has stored the webhook ${name}`, { code: 'VERSION_SKEW', hint: 'run that version' });
+  throw new CommandError(`a later version has stored ${labelOf(name)}`, { code: 'VERSION_SKEW', hint: 'run that version' });
 }
 
 /** The consumer's records, inside the transaction of `records`. */
-export function consumerRecords(records: Records, name: string): ConsumerRecords {
-  return new ConsumerRecords({ write: (_, run) => run(undefined, records) }, name, KIND);
+export function consumerRecords(records: Records, { kind, name }: DeliveryName): ConsumerRecords {
+  return new ConsumerRecords({ write: (_, run) => run(undefined, records) }, name, kind.noun);
 }
 
 /** Unlike the consumer, a starting command retries only a wait for a lock. */
-async function once<T>({ store, label }: WebhookDatabase, call: () => Promise<T>): Promise<T> {
+async function once<T>({ store, label }: DeliveryDatabase, call: () => Promise<T>): Promise<T> {
   for (let attempts = 1; ; attempts++) {
     try {
       return await call();

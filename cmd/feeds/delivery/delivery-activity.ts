@@ -1,4 +1,4 @@
-// The record `webhook/NAME/activity`, from which `webhook status` learns who holds the lease and which events fail.
+// The record `KIND/NAME/activity`, from which the `status` command learns who holds the lease and which events fail.
 // The holder stores it with each change of the lease. Delivery never depends on it, and earlier releases ignore it, so
 // it describes the holder only while its copy of the lease is current.
 import { hostname } from 'node:os';
@@ -48,7 +48,7 @@ export class Activity {
     return failures;
   }
 
-  /** Returns records that store the activity together with the lease. `prefix` is `webhook/NAME`. */
+  /** Returns records that store the activity together with the lease. `prefix` is `KIND/NAME`. */
   attachTo(records: Records, prefix: string): Records {
     const set = async (key: string, value: string | undefined): Promise<void> => {
       await records.set(key, value);

@@ -1,9 +1,17 @@
-// Reads the status of the webhooks in a database, and compares their checkpoints with the log. It writes nothing.
+// Reads the status of the deliveries in a database, and compares their checkpoints with the log. It writes nothing.
 import { type Ledgerline, LedgerlineError, type PartitionLag, type Records } from '@ledgerline/client';
 import { measureLag, offsetOf } from '@ledgerline/client/internal';
-import { type FailedEvent, type Holder, readActivity } from './webhook-activity.ts';
-import type { WebhookDatabase } from './webhook-database.ts';
-import { consumerRecords, KIND, readCheckpoints, readDefinition, readNames, readRecords } from './webhook-records.ts';
+import { type FailedEvent, type Holder, readActivity } from './delivery-activity.ts';
+import type { DeliveryDatabase } from './delivery-database.ts';
+import {
+  consumerRecords,
+  type DeliveryName,
+  prefixOf,
+  readCheckpoints,
+  readDefinition,
+  readNames,
+  readRecords,
+} from './delivery-records.ts';
 
 export interface PartitionStatus extends Partial<PartitionLag> {
   readonly partition: number;
@@ -15,7 +23,7 @@ export interface PartitionStatus extends Partial<PartitionLag> {
   readonly blockedBy: FailedEvent | undefined;
 }
 
-export interface WebhookStatus {
+export interface DeliveryStatus {
   readonly name: string;
   /** Null while the next run may change them. */
   readonly filters: readonly string[] | null;
@@ -28,12 +36,13 @@ interface Client {
   readonly signal: AbortSignal;
 }
 
-/** Without `only`, returns every webhook of the database. */
-export async function readStatuses(database: WebhookDatabase, client: Client, only: string | undefined): Promise<WebhookStatus[]> {
-  const names = (await readRecords(database, readNames)) ?? [];
-  const statuses: WebhookStatus[] = [];
+/** Without `only`, returns every delivery of the database. */
+export async function readStatuses(database: DeliveryDatabase, client: Client, only: string | undefined): Promise<DeliveryStatus[]> {
+  const { kind } = database;
+  const names = (await readRecords(database, (records) => readNames(records, kind))) ?? [];
+  const statuses: DeliveryStatus[] = [];
   for (const name of names.filter((one) => only === undefined || one === only)) {
-    const stored = await readRecords(database, (records) => readStored(records, name));
+    const stored = await readRecords(database, (records) => readStored(records, { kind, name }));
     if (stored === undefined) continue;
     const partitions = stored.partitions.map(async ({ cluster, ...status }) => ({ ...status, ...(await lagOf(client, status, cluster)) }));
     statuses.push({ ...stored, partitions: await Promise.all(partitions) });
@@ -41,19 +50,19 @@ export async function readStatuses(database: WebhookDatabase, client: Client, on
   return statuses;
 }
 
-async function readStored(records: Records, name: string) {
-  const { filters = null } = (await readDefinition(records, name)) ?? {};
-  const { holder, failures } = await readActivity(records, `${KIND}/${name}`);
-  const callers = await consumerRecords(records, name).callers();
+async function readStored(records: Records, delivery: DeliveryName) {
+  const { filters = null } = (await readDefinition(records, delivery)) ?? {};
+  const { holder, failures } = await readActivity(records, prefixOf(delivery));
+  const callers = await consumerRecords(records, delivery).callers();
   const partitions: (PartitionStatus & { readonly cluster: string })[] = [];
-  for (const [partition, { position, cluster }] of await readCheckpoints(records, name)) {
+  for (const [partition, { position, cluster }] of await readCheckpoints(records, delivery)) {
     const checkpoint = offsetOf(position);
     const blockedBy = failures.find((event) => event.partition === partition && event.offset > checkpoint);
     const { name: caller, changedAt } = callers.get(partition) ?? {};
     const change = changedAt === undefined ? {} : { rightsChangedAt: changedAt };
     partitions.push({ partition, checkpoint, cluster, caller: caller || undefined, ...change, blockedBy });
   }
-  return { name, filters, holder, partitions };
+  return { name: delivery.name, filters, holder, partitions };
 }
 
 async function lagOf({ ledger, signal }: Client, { partition, checkpoint }: PartitionStatus, cluster: string) {

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { memoryStore } from '@ledgerline/client/memory';
-import { readActivity } from '../../../../../cmd/feeds/webhook/webhook-activity.ts';
+import { readActivity } from '../../../../../cmd/feeds/delivery/delivery-activity.ts';
 
 const VERSION_1 =
   '{"v":1,"lease":"id 7","holder":{"host":"a","pid":9,"renewedAt":"2026-01-31T02:14:07.120Z"},' +

@@ -1,17 +1,18 @@
-// `ledgerline webhook move`: sets the next offset that a webhook delivers, and reports what that skips or repeats.
+// `ledgerline webhook move` and `publish move`: set the next offset to deliver, and report what that skips or repeats.
 import { offsetOf } from '@ledgerline/client/internal';
+import type { DeliveryKind } from '../../feeds/delivery/delivery-kind.ts';
 import { EXIT, type ExitCode, usageError } from '../../shared/exit.ts';
 import { tailClient } from '../client/tail-start.ts';
 import { parseInteger } from '../common/client-settings.ts';
 import type { Context } from '../common/context.ts';
 import { parsePartition } from '../common/flags.ts';
-import type { MoveArguments } from './webhook-commands.ts';
-import { withWebhook } from './with-webhook.ts';
+import type { MoveArguments } from './delivery-flags.ts';
+import { withDelivery } from './with-delivery.ts';
 
-export function runMove(args: MoveArguments, context: Context): Promise<ExitCode> {
+export function runMove(kind: DeliveryKind, args: MoveArguments, context: Context): Promise<ExitCode> {
   const offset = parseInteger(args.offset, { name: '--offset', min: 1, max: Number.MAX_SAFE_INTEGER });
   const partition = parsePartition(args.partition ?? '1');
-  return withWebhook(args, context, async ({ client, records, name, cluster }) => {
+  return withDelivery(kind, args, context, async ({ client, records, name, cluster }) => {
     const { ledger, render, signal, caller } = await tailClient(client);
     if (args.partition === undefined && ledger.partitions > 1)
       throw usageError(`the cluster has ${ledger.partitions} partitions, each with its own offsets`, 'add --partition');
@@ -28,9 +29,9 @@ export function runMove(args: MoveArguments, context: Context): Promise<ExitCode
         ? effectOf({ previousOffset, offset })
         : `it was at offset ${previousOffset} of another cluster, ${previous.cluster}`;
     const repeats = previous.repeats ? '. Later events that were delivered out of order are sent again' : '';
-    const text = `the webhook ${name} continues at offset ${offset} of partition ${partition}: ${effect}${repeats}`;
+    const text = `the ${kind.noun} ${name} continues at offset ${offset} of partition ${partition}: ${effect}${repeats}`;
     if (previous.releases && (previousOffset !== offset || previous.cluster !== cluster))
-      render.note('warning: the webhook is stopped, so its checkpoint now belongs to the caller that runs it next');
+      render.note(`warning: the ${kind.noun} is stopped, so its checkpoint now belongs to the caller that runs it next`);
     render.document({ name, partition, offset, previousOffset }, () => text);
     return EXIT.ok;
   });

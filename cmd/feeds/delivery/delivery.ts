@@ -1,0 +1,199 @@
+// One instance of a delivery: a consumer whose handler sends the transactions. It checks the grant and the checkpoints
+// before anything is written or sent. Webhooks and publishers supply the handler.
+import { type ConsumeOptions, type Ledgerline, LedgerlineError, type TailFilter } from '@ledgerline/client';
+import {
+  CONSUMER_KIND,
+  type ConsumerKind,
+  type ConsumerPlan,
+  callerRefusalOf,
+  checkOffsetInLineage,
+  consumerPlanOf,
+  isOffsetOnly,
+  offsetOf,
+  presentRights,
+  readsAnyWithPrefix,
+} from '@ledgerline/client/internal';
+import type { Logger } from 'pino';
+import { CommandError, usageError } from '../../shared/exit.ts';
+import type { Feed } from '../run-feed.ts';
+import type { Activity } from './delivery-activity.ts';
+import type { DeliveryDatabase } from './delivery-database.ts';
+import {
+  type DeliveryIdentity,
+  type DeliveryRecords,
+  type InheritedCheckpoint,
+  labelOf,
+  type Selection,
+  type StoredCheckpoint,
+} from './delivery-records.ts';
+
+/** Turns off the warning about a slow handler, which may be waiting for `Retry-After`. It is the longest timer. */
+const SLOW_MS = 2 ** 31 - 1;
+
+export type DeliveryOptions = Omit<ConsumeOptions, 'store' | 'handle'>;
+
+export interface DeliveryClient {
+  readonly ledger: Ledgerline;
+  readonly signal: AbortSignal;
+  /** Rejects with OTHER_HISTORY unless the log has the transaction of the cursor. */
+  readonly checkCursor: (cursor: string) => Promise<void>;
+  /** Rejects with FORBIDDEN if the caller is scoped and may not read this tail. `end` is the committed offset. */
+  readonly checkGrant: (tail: { readonly partition: number; readonly filter: TailFilter; readonly end: number }) => Promise<void>;
+}
+
+export interface Delivery extends DeliveryIdentity {
+  readonly client: DeliveryClient;
+  readonly records: DeliveryRecords;
+  readonly database: DeliveryDatabase;
+}
+
+/** What a kind of delivery adds to the consumer. */
+interface Sender extends Pick<ConsumeOptions, 'handle'>, Pick<ConsumerKind, 'pendingMax'> {
+  readonly selection: Selection;
+  readonly activity: Activity;
+}
+
+export interface RunningDelivery extends Feed {
+  /** Stores the checkpoints, and then rejects `ended` with the first of these errors. */
+  readonly stop: (error: unknown) => void;
+}
+
+/** The plan has sorted each list and removed its duplicates. The partitions come last. */
+function filtersOf({ types, accounts, accountPrefixes, tags = {}, callers, declined, partitions }: ConsumerPlan): string[] {
+  const flags = (flag: string, values: readonly (string | number)[] = []): string[] => values.flatMap((value) => [flag, String(value)]);
+  const pairs = Object.entries(tags).map((pair) => pair.join('='));
+  return [
+    ...[flags('--type', types), flags('--account', accounts), flags('--account-prefix', accountPrefixes), flags('--tag', pairs)].flat(),
+    ...[flags('--caller', callers), declined ? ['--declined'] : [], flags('--partition', partitions)].flat(),
+  ];
+}
+
+/** Checks every partition, and only then stores the definition and the missing checkpoints. */
+export async function prepare(delivery: Delivery, options: DeliveryOptions, log: Logger): Promise<Selection> {
+  const { kind, records, cluster, database, client } = delivery;
+  const plan = consumerPlanOf({ ...options, store: database.store, handle: () => {} }, client.ledger.partitions);
+  const { types, accounts, accountPrefixes, tags, callers } = plan;
+  const filter = { types, accounts, accountPrefixes, tags, callers };
+  const stored = await records.checkpoints();
+  const first = new Map<number, number>();
+  const inherited: InheritedCheckpoint[] = [];
+  let unreadable = accountPrefixes ?? [];
+  for (const partition of plan.partitions) {
+    try {
+      const checkpoint = stored.get(partition);
+      if (checkpoint !== undefined && checkpoint.cluster !== cluster)
+        inherited.push(await inherit(client, { ...checkpoint, partition }, plan));
+      const end = await client.ledger.committedOffset({ partition, signal: client.signal });
+      // A filter that cannot match must be refused before it is stored, or its correction would be refused too.
+      client.ledger.tail({ partition, ...filter }).close();
+      await client.checkGrant({ partition, filter, end });
+      unreadable = await unreadablePrefixes(client, partition, unreadable);
+      first.set(partition, plan.from === 'now' ? end : 0);
+    } catch (error) {
+      throw explain(delivery, error, partition);
+    }
+  }
+  // This is not refused at any level, because a prefix may select the counterparties of readable accounts.
+  for (const prefix of unreadable)
+    log.warn(
+      { event: `${kind.noun}-prefix-outside-grant`, prefix },
+      `the grant has no \`read\` on accounts with --account-prefix ${prefix}, so their transactions are sent only if the grant shows them through another account or a key: check the prefix and the grant`,
+    );
+  const selection = { filters: filtersOf(plan), partitions: plan.partitions };
+  for (const partition of await records.start(selection, first, inherited)) {
+    const fields = {
+      event: `${kind.noun}-without-checkpoint`,
+      database: database.label,
+      partition,
+      offset: (first.get(partition) ?? 0) + 1,
+    };
+    const skipped = plan.from === 'now' ? ', and earlier transactions are not sent' : '';
+    log.warn(fields, `the database has no checkpoint, so --from ${plan.from} applies${skipped}`);
+  }
+  for (const { partition, position, fork } of inherited) {
+    const fields = { event: `${kind.noun}-rewound`, partition, offset: fork, previousOffset: offsetOf(position) };
+    if (fork !== undefined) log.warn(fields, 'a restore has lost the checkpoint, so delivery continues after the restored offset');
+  }
+  return selection;
+}
+
+/** Rejects with OTHER_HISTORY if the connected cluster can neither continue the checkpoint nor rewind it. */
+async function inherit(
+  client: DeliveryClient,
+  checkpoint: StoredCheckpoint & { readonly partition: number },
+  { rewind }: ConsumerPlan,
+): Promise<InheritedCheckpoint> {
+  const { position, cluster, partition } = checkpoint;
+  try {
+    if (isOffsetOnly(position)) await checkOffsetInLineage(client.ledger, { cluster, partition, offset: offsetOf(position) });
+    else await client.checkCursor(position);
+    return { ...checkpoint, fork: undefined };
+  } catch (error) {
+    if (!LedgerlineError.is(error) || error.code !== 'OTHER_HISTORY') throw error;
+    const fork = error.restoredOffset;
+    if (fork !== undefined && rewind) return { ...checkpoint, fork };
+    if (fork !== undefined || !isOffsetOnly(position)) throw error;
+    throw new LedgerlineError('OTHER_HISTORY', `its checkpoint, offset ${position}, belongs to the cluster ${cluster}`);
+  }
+}
+
+/** The prefixes under which the caller may read no account of the partition. */
+async function unreadablePrefixes(
+  { ledger, signal }: DeliveryClient,
+  partition: number,
+  prefixes: readonly string[],
+): Promise<readonly string[]> {
+  if (prefixes.length === 0) return [];
+  const grant = (await presentRights(ledger, { partition, signal }))?.grant;
+  return grant === undefined ? [] : prefixes.filter((prefix) => !readsAnyWithPrefix(grant, prefix));
+}
+
+/** Starts a delivery that `prepare` has accepted. */
+export function consume(delivery: Delivery, options: DeliveryOptions, { selection, activity, handle, ...sender }: Sender): RunningDelivery {
+  const offsetHint = `, with the next offset that \`ledgerline ${delivery.kind.command} status\` shows, or an earlier one to replay events`;
+  const kind: ConsumerKind = {
+    ...sender,
+    kind: delivery.kind.noun,
+    explain: (...failure) => explain(delivery, ...failure),
+    forwardsBodies: true,
+    acceptHint: (partition, next) =>
+      `run \`${delivery.moveCommand(partition, next ?? 'OFFSET')}\` while no instance runs${next === undefined ? offsetHint : ''}`,
+  };
+  // `prepare` has applied `--from`. If a checkpoint is deleted later, repeating events is safer than skipping them.
+  const fixed = { from: 'beginning', assets: true, attempts: Number.MAX_SAFE_INTEGER, slowMs: SLOW_MS, [CONSUMER_KIND]: kind } as const;
+  const store = delivery.records.fencedStore(selection, activity);
+  const consumer = delivery.client.ledger.consume({ ...options, ...fixed, store, handle });
+  let stopped: { readonly error: unknown } | undefined;
+  return {
+    ended: consumer.ended.then(() => (stopped === undefined ? undefined : Promise.reject(stopped.error))),
+    status: (call) => consumer.status(call),
+    close: () => consumer.close(),
+    stop(error) {
+      stopped ??= { error };
+      // `ended` reports a failure to close.
+      consumer.close().catch(() => {});
+    },
+  };
+}
+
+/** Gives the errors that need an operator their next step. */
+export function explain(delivery: Delivery, error: unknown, partition: number): unknown {
+  const { kind, records, moveCommand } = delivery;
+  if (!LedgerlineError.is(error) || callerRefusalOf(error) !== undefined) return error;
+  const { code, message, offset = 'OFFSET', restoredOffset, denial } = error;
+  if (code === 'OTHER_HISTORY' && restoredOffset === undefined) return records.otherHistory(partition, message);
+  if (code === 'INVALID') return usageError(message, 'correct the filters: only --account-prefix matches a prefix, and none takes `*`');
+  const stop = (hint: string): CommandError =>
+    new CommandError(`${labelOf(delivery)} cannot continue in partition ${partition}: ${message}`, { code, hint, cause: error });
+  if (restoredOffset !== undefined)
+    return stop(
+      `start it with --rewind, which sends the restored log from offset ${restoredOffset + 1}, or run \`${moveCommand(partition, 'OFFSET')}\``,
+    );
+  if (code === 'COMPACTED')
+    return stop(`reconcile what the receiver has missed, run \`${moveCommand(partition, offset)}\`, and start again`);
+  if (code === 'FORBIDDEN' && denial === 'scope')
+    return stop(
+      `add the grant and start again, or change --partition or --account, which after a first run needs \`ledgerline ${kind.command} move\``,
+    );
+  return error;
+}
