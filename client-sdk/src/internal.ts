@@ -26,6 +26,7 @@ export {
 export { isIssuedBy, loadTls, READ_FILE } from './cluster/tls-files.ts';
 export { parseTarget, parseUrl } from './cluster/url.ts';
 export { callerRefusalOf } from './derive/caller-check.ts';
+export type { Batch, BatchContext } from './derive/consume/batch-queue.ts';
 export { CONSUMER_KIND, type ConsumerKind, type ConsumerPlan, consumerPlanOf } from './derive/consume/consumer-plan.ts';
 export { ConsumerRecords, isOffsetOnly, offsetOf } from './derive/consume/consumer-records.ts';
 export { measureLag } from './derive/lag.ts';
@@ -35,7 +36,15 @@ export { StoreTimeouts } from './derive/store-timeouts.ts';
 export { ConditionVariable } from './derive/view/condition-variable.ts';
 export { ROLLBACK_SUFFIX, VIEWS_VARIABLE } from './derive/view/forced-rollback.ts';
 export { ACCOUNT_OPERATIONS, ANNOTATIONS } from './input/copy-input.ts';
-export { boundToCluster, CursorFormatter, ON_SEARCH_END, parseCursor, positionInCluster, STATEMENT_OFFSET } from './input/cursor.ts';
+export {
+  boundToCluster,
+  CursorFormatter,
+  isOfCluster,
+  ON_SEARCH_END,
+  parseCursor,
+  positionInCluster,
+  STATEMENT_OFFSET,
+} from './input/cursor.ts';
 export { ABSENT_PART_HINT, Guards, ON_WARNING, type WarningListener } from './input/guards.ts';
 export { REPORTS_WILDCARDS } from './input/literal-wildcards.ts';
 export { namesOf, OPTION_NAMES, type OptionNames } from './input/option-names.ts';
@@ -47,7 +56,7 @@ export { presentRights } from './read/present-rights.ts';
 export { RAW_TRANSACTIONS, type RawTransaction } from './read/raw-transaction.ts';
 export { compareRights, isSameRights, type ReadRights, readsAnyWithPrefix, rightsOf } from './read/read-rights.ts';
 export { type HistoryEnd, parseTrustedDigest, readReceipt, trustedEnd } from './read/receipt-file.ts';
-export { checkUnscoped } from './read/scoped-transaction.ts';
+export { checkUnscoped, idempotencyKeyOf } from './read/scoped-transaction.ts';
 export { TailOverload } from './read/tail-overload.ts';
 export { isResponseTimeout, isTransientError, stateOf } from './stores/postgres-errors.ts';
 export { findFence, READ_ONLY_COLUMNS } from './stores/postgres-fence.ts';

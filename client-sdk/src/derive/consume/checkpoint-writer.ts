@@ -58,12 +58,21 @@ export class CheckpointWriter {
    * given, is stored, and until fewer than `UNSTORED_MAX` transactions remain to be stored. Rejects with
    * CheckpointMoved, or with a permanent failure of the store.
    */
-  async handled(position: ConsumerPosition, deadLetter?: StoredDeadLetter): Promise<void> {
-    this.#reached = position;
-    const count = ++this.#handledCount;
+  handled(position: ConsumerPosition, deadLetter?: StoredDeadLetter): Promise<void> {
     if (deadLetter !== undefined) this.#deadLetters.push(deadLetter);
+    return this.#advance(position, { count: 1, unstoredMax: deadLetter === undefined ? UNSTORED_MAX : 1 });
+  }
+
+  /** Like `handled`, for `count` transactions. */
+  handledBatch(position: ConsumerPosition, count: number): Promise<void> {
+    return this.#advance(position, { count, unstoredMax: UNSTORED_MAX });
+  }
+
+  async #advance(position: ConsumerPosition, { count, unstoredMax }: Readonly<Record<'count' | 'unstoredMax', number>>): Promise<void> {
+    this.#reached = position;
+    this.#handledCount += count;
+    const needed = this.#handledCount - unstoredMax + 1;
     this.#startWriting();
-    const needed = deadLetter === undefined ? count - UNSTORED_MAX + 1 : count;
     while (this.#storedCount < needed && this.#failure === undefined) await this.#written.wait();
     this.#throwIfFailed();
   }

@@ -6,6 +6,7 @@ import { shown } from '../../input/arguments.ts';
 import { checkSwitch } from '../../input/filter-input.ts';
 import { checkOffset } from '../../input/transaction-input.ts';
 import { type CheckedFollowOptions, checkDuration, checkFollowOptions } from '../follow-options.ts';
+import type { BatchHandler } from './batch-queue.ts';
 
 const ATTEMPTS = 10;
 /** The read-ahead limit: the maximum number of unhandled transactions per partition. It also limits `concurrency`. */
@@ -19,6 +20,8 @@ export interface ConsumerKind {
   readonly kind: string;
   /** Replaces `PENDING_MAX`. */
   readonly pendingMax: number;
+  /** Replaces `handle`, `attempts`, `concurrency` and `orderBy`. */
+  readonly handleBatch?: BatchHandler;
   /** Replaces the hints for an error that has stopped a partition, and returns the error to throw. */
   readonly explain?: (error: unknown, partition: number) => unknown;
   /** See `CallerCheckOptions`. */

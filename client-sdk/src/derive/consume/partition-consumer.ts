@@ -15,6 +15,7 @@ import type { Tail } from '../../read/tail.ts';
 import type { RightsAt } from '../caller-check.ts';
 import { conditionsOf, shouldDeliver } from '../follow-options.ts';
 import { ConditionVariable } from '../view/condition-variable.ts';
+import { type Batch, type BatchHandler, BatchQueue } from './batch-queue.ts';
 import { CheckpointWriter } from './checkpoint-writer.ts';
 import type { ConsumerPlan } from './consumer-plan.ts';
 import {
@@ -67,6 +68,7 @@ export class PartitionConsumer {
   readonly #isSerial: boolean;
   readonly #pending: Pending;
   readonly #scheduler: Scheduler;
+  readonly #batches: BatchQueue | undefined;
   readonly #checkpointWriter: CheckpointWriter;
   readonly #state: PartitionState;
   /** Notified when a transaction is finished, and when the consumer ends. */
@@ -81,7 +83,7 @@ export class PartitionConsumer {
     const { plan, partition, records, stored, signal, onState } = options;
     this.#options = options;
     this.#rights = options.rights;
-    this.#isSerial = plan.concurrency === 1 && plan.orderBy === undefined;
+    this.#isSerial = plan.concurrency === 1 && plan.orderBy === undefined && plan.handleBatch === undefined;
     this.#pending = new Pending(stored);
     this.#scheduler = new Scheduler(plan.concurrency);
     this.#state = new PartitionState(this.#pending, (state) => {
@@ -95,6 +97,7 @@ export class PartitionConsumer {
       onRecovered: () => this.#recovered('store'),
       onFailure: (error) => this.#fail(error),
     });
+    this.#batches = plan.handleBatch && this.#batchQueue(plan.handleBatch);
     // Every running handler and every backoff listens to it.
     setMaxListeners(0, this.#closing.signal);
   }
@@ -159,8 +162,11 @@ export class PartitionConsumer {
       for (const transaction of page.transactions) {
         while (this.#isFull && !signal.aborted) await this.#finished.wait();
         if (signal.aborted) return;
-        if (shouldDeliver(plan, transaction) && !this.#pending.isHandled(transaction.offset)) await this.#add(withTags(transaction));
-        else this.#pending.advance(transaction.offset, positionOf(transaction));
+        if (!shouldDeliver(plan, transaction) || this.#pending.isHandled(transaction.offset))
+          this.#pending.advance(transaction.offset, positionOf(transaction));
+        else if (this.#batches === undefined) await this.#add(withTags(transaction));
+        // Without an `await`, the transactions of a page join one batch.
+        else this.#batches.add(this.#track(withTags(transaction)));
       }
       if (signal.aborted) return;
       this.#pending.advance(page.offset, positionOf(page));
@@ -190,9 +196,14 @@ export class PartitionConsumer {
     return this.#pending.size >= (this.#isSerial ? 1 : this.#options.plan.pendingMax) || this.#pending.bytes >= PENDING_BYTES_MAX;
   }
 
-  async #add(transaction: CommittedTransaction): Promise<void> {
+  #track(transaction: CommittedTransaction): CommittedTransaction {
     this.#pending.add(transaction.offset, positionOf(transaction), this.#isSerial ? 0 : detach(transaction));
     this.#state.added(transaction.offset);
+    return transaction;
+  }
+
+  async #add(transaction: CommittedTransaction): Promise<void> {
+    this.#track(transaction);
     let key: string;
     try {
       key = orderKeyOf(this.#options.plan, transaction);
@@ -249,6 +260,24 @@ export class PartitionConsumer {
     await (deadLetter === undefined ? storing : this.#state.notLiveUntil(storing));
     this.#recovered(offset);
     this.#finished.notifyAll();
+  }
+
+  #batchQueue(handle: BatchHandler): BatchQueue {
+    const { stored, pauseMs } = this.#options;
+    return new BatchQueue({
+      ...{ handle, pauseMs, startedAfter: offsetOf(stored.position), signal: this.#closing.signal },
+      schedule: (task) => this.#scheduler.enqueue('', () => task().catch((error: unknown) => this.#fail(error))),
+      onFailed: ({ offset }, cause) => this.#state.failed(offset, cause),
+      onHandled: (handled) => this.#finishBatch(handled),
+    });
+  }
+
+  async #finishBatch(handled: Batch): Promise<void> {
+    for (const transaction of handled) this.#pending.finish(transaction.offset, positionOf(transaction));
+    // The next batch is read while the checkpoint is stored.
+    this.#finished.notifyAll();
+    await this.#checkpointWriter.handledBatch(this.#pending.checkpoint, handled.length);
+    this.#recovered(handled[0].offset);
   }
 
   /** Once nothing else is being retried, reopens the tail to determine the partition's current lag. */
