@@ -1,6 +1,6 @@
 // The tree of all commands, in the sections and order of the help. Handlers are loaded on demand to keep startup fast.
 import type { Argv } from 'yargs';
-import { WEBHOOK } from '../feeds/delivery/delivery-kind.ts';
+import { PUBLISHER, WEBHOOK } from '../feeds/delivery/delivery-kind.ts';
 import * as accounts from './accounts/account-commands.ts';
 import * as grants from './accounts/grant-commands.ts';
 import * as audit from './audit/audit-commands.ts';
@@ -18,6 +18,7 @@ import * as kubernetes from './kubernetes/kubernetes-commands.ts';
 import * as log from './log/log-commands.ts';
 import * as members from './members/members-commands.ts';
 import * as mirror from './mirror/mirror-commands.ts';
+import * as publish from './publish/publish-commands.ts';
 import * as reconcile from './reconcile/reconcile-commands.ts';
 import * as server from './serve/server-commands.ts';
 import * as webhook from './webhook/webhook-commands.ts';
@@ -86,7 +87,7 @@ const TRANSACTIONS_AND_STATE: readonly NamedCommand[] = [
   ]),
 ];
 
-const SQL_AND_WEBHOOKS: readonly NamedCommand[] = [
+const FEEDS: readonly NamedCommand[] = [
   group('mirror', 'Keep a copy of the ledger in PostgreSQL', [
     route(mirror.RUN, async () => (await import('./mirror/run-mirror.ts')).runMirror),
     route(mirror.VERIFY, async () => (await import('./mirror/verify-mirror.ts')).runVerify),
@@ -96,6 +97,11 @@ const SQL_AND_WEBHOOKS: readonly NamedCommand[] = [
     route(webhook.RUN, async () => (await import('./webhook/run-webhook.ts')).runWebhook),
     route(webhook.STATUS, async () => (await import('./delivery/print-status.ts')).runStatus.bind(undefined, WEBHOOK)),
     route(webhook.MOVE, async () => (await import('./delivery/move-delivery.ts')).runMove.bind(undefined, WEBHOOK)),
+  ]),
+  group('publish', 'Publish transactions to Kafka, NATS or RabbitMQ', [
+    route(publish.RUN, async () => (await import('./publish/run-publisher.ts')).runPublisher),
+    route(publish.STATUS, async () => (await import('./delivery/print-status.ts')).runStatus.bind(undefined, PUBLISHER)),
+    route(publish.MOVE, async () => (await import('./delivery/move-delivery.ts')).runMove.bind(undefined, PUBLISHER)),
   ]),
 ];
 
@@ -209,7 +215,7 @@ export const SECTIONS: readonly Section[] = [
   { title: 'First steps', commands: FIRST_STEPS },
   { title: 'Holds and reversals', commands: HOLDS_AND_REVERSALS },
   { title: 'Transactions and state', commands: TRANSACTIONS_AND_STATE },
-  { title: 'SQL and webhooks', commands: SQL_AND_WEBHOOKS },
+  { title: 'SQL, webhooks and brokers', commands: FEEDS },
   { title: 'Running a cluster', commands: RUNNING_A_CLUSTER },
   { title: 'Security and auditing', commands: SECURITY_AND_AUDITING },
   { title: 'Backup and recovery', commands: BACKUP_AND_RECOVERY },

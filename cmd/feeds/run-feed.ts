@@ -1,5 +1,5 @@
-// Runs a feed, which is a mirror or a webhook, until it ends or its signal is aborted. It owns the log, the `--listen`
-// port and the progress bar, and decides when the feed connects again.
+// Runs a mirror, a webhook or a publisher, until it ends or its signal is aborted. It owns the log, the
+// `--listen` port and the progress bar, and decides when the feed connects again.
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isatty } from 'node:tty';
@@ -15,7 +15,10 @@ import { outageOf } from './outage.ts';
 const PROGRESS_MS = 500;
 const RECONNECT_MS = 1_000;
 
-export type Feed = Pick<Consumer, 'ended' | 'status' | 'close'>;
+export interface Feed extends Pick<Consumer, 'ended' | 'status' | 'close'> {
+  /** Fails if the destination is unavailable, which an idle feed or a standby would not notice otherwise. */
+  readonly probe?: () => Promise<unknown>;
+}
 
 type ListenAddress = { readonly host: string; readonly port: number };
 
@@ -106,7 +109,8 @@ class FeedRunner {
     const ended = new AbortController();
     if (signal.aborted) close();
     else signal.addEventListener('abort', close, { signal: ended.signal });
-    const watchers = [monitor.watchCluster(probe, ended.signal), startProgress && this.#bar.run(startProgress, monitor, ended.signal)];
+    const probeAll: ClusterProbe = (options) => probe(options).then(feed.probe);
+    const watchers = [monitor.watchCluster(probeAll, ended.signal), startProgress && this.#bar.run(startProgress, monitor, ended.signal)];
     await feed.ended.finally(() => {
       monitor.feed = undefined;
       ended.abort();

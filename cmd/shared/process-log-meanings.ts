@@ -86,4 +86,14 @@ export const FEED_EVENTS: EventMeanings = {
     'warn',
     'The database has no checkpoint, so the webhook starts at `offset`. Unless this is its first start, check the database: transactions may be skipped or repeated.',
   ],
+  'publisher-started': ['info', 'The publisher starts with these settings.'],
+  'publisher-prefix-outside-grant': ['warn', 'As `webhook-prefix-outside-grant`.'],
+  'publisher-rewound': ['warn', 'As `webhook-rewound`.'],
+  'publisher-without-checkpoint': ['warn', 'As `webhook-without-checkpoint`.'],
+  'publisher-resumed': ['info', 'The NATS stream already has the events up to `offset`, so they are not sent again.'],
+  'publisher-oversize': ['warn', 'The broker refused the event at `offset` as too large, and has received a reference instead.'],
+  'publisher-stream-truncated': [
+    'error',
+    'The NATS stream has lost the acknowledged messages from `sequence` on. Replay them with `ledgerline publish move`.',
+  ],
 };

@@ -10,6 +10,8 @@ export interface DeliveryKind {
   /** The header with the id of an event. */
   readonly idHeader: string;
   readonly page: string;
+  /** Whether it stores what `DeliveryRecords.generation` needs. */
+  readonly hasGenerations: boolean;
 }
 
 export const WEBHOOK: DeliveryKind = {
@@ -18,4 +20,14 @@ export const WEBHOOK: DeliveryKind = {
   space: 'ledgerline_webhooks',
   idHeader: 'webhook-id',
   page: 'docs/webhooks.md',
+  hasGenerations: false,
+};
+
+export const PUBLISHER: DeliveryKind = {
+  noun: 'publisher',
+  command: 'publish',
+  space: 'ledgerline_publishers',
+  idHeader: 'Ledgerline-Id',
+  page: 'docs/brokers.md',
+  hasGenerations: true,
 };

@@ -1,6 +1,7 @@
 // The records of a delivery: those of a consumer under `KIND/NAME/`, and its definition, which states what the
 // checkpoints apply to. Every write of an instance locks and checks the definition first. An instance with other
 // filters or another cluster therefore cannot advance a checkpoint, even if it was paused during the change.
+import { hash, randomUUID } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import type { Records, Store } from '@ledgerline/client';
 import {
@@ -24,6 +25,7 @@ const DEFINITION_VERSION = 1;
 const TAKEOVER_MS = 5_000;
 /** Each attempt waits half a second for the lock. PostgreSQL aborts an idle writer of any login after ten seconds. */
 const LOCK_ATTEMPTS_MAX = 30;
+const GENERATION_DIGITS = 16;
 const LOCK_TIMEOUT = '55P03';
 const INSUFFICIENT_PRIVILEGE = '42501';
 
@@ -96,6 +98,7 @@ export class DeliveryRecords {
       for (const [partition, offset] of first) {
         if ((await consumer.read(partition)) !== undefined) continue;
         await consumer.begin(partition, String(offset), cluster);
+        await this.#setOrigin(records, partition, String(offset));
         begun.push(partition);
       }
       const clusters = { ...stored?.clusters };
@@ -104,8 +107,10 @@ export class DeliveryRecords {
         const present = (await consumer.read(partition)) ?? position;
         // The consumer checks a cursor again, but an offset that was moved meanwhile is unchecked.
         if (clusters[partition] !== earlier || (present !== position && isOffsetOnly(present))) continue;
-        if (fork !== undefined) await consumer.rewind(partition, { from: position, fork: String(fork), cluster });
         clusters[partition] = cluster;
+        if (fork === undefined) continue;
+        await consumer.rewind(partition, { from: position, fork: String(fork), cluster });
+        await this.#setOrigin(records, partition, randomUUID());
       }
       await this.#check(records, { v: DEFINITION_VERSION, ...stored, clusters }, selection);
       // The consumer also deletes records, and would retry indefinitely without that privilege.
@@ -183,11 +188,39 @@ export class DeliveryRecords {
         if (unlocks || recorded?.name !== caller) await consumer.forgetCaller(one);
         else await consumer.changeCaller(one, () => ({ ...recorded, changedAt: undefined, lost: undefined }));
       }
+      await this.#setOrigin(records, partition, randomUUID());
       await records.set(activityKey(prefixOf(this.#identity)), undefined);
       await this.#store(records, { filters: unlocks ? undefined : filters, clusters: { ...clusters, [partition]: cluster } });
       const releases = recorded !== undefined && !(await consumer.callers()).has(partition);
       return { position, cluster: previous, repeats, releases };
     });
+  }
+
+  /**
+   * Identifies one gapless sequence of a partition's events: a destination that has one of them has received all the
+   * earlier ones. A move, a rewind or other filters start another generation. Returns `undefined` if the checkpoint is
+   * now before `startedAfter`, because the caller's events would then not begin the new generation.
+   */
+  generation(
+    { filters }: Selection,
+    { partition, startedAfter }: Readonly<Record<'partition' | 'startedAfter', number>>,
+  ): Promise<string | undefined> {
+    return readRecords(this.#database, async (records) => {
+      const origin = await records.get(this.#originKey(partition));
+      // It is read last, so that it shows any move that has set the origin.
+      const position = await this.#consumer(records).read(partition);
+      if (position === undefined || offsetOf(position) < startedAfter) return undefined;
+      return hash('sha256', JSON.stringify([this.#identity.name, filters, origin])).slice(0, GENERATION_DIGITS);
+    });
+  }
+
+  /** The first origin is the first checkpoint, so a lost database that starts there again has the same generation. */
+  async #setOrigin(records: Records, partition: number, origin: string): Promise<void> {
+    if (this.#identity.kind.hasGenerations) await records.set(this.#originKey(partition), origin);
+  }
+
+  #originKey(partition: number): string {
+    return `${prefixOf(this.#identity)}/origin/${partition}`;
   }
 
   /** The error for a checkpoint that is not valid in the connected cluster. */

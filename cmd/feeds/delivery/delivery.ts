@@ -47,8 +47,8 @@ export interface Delivery extends DeliveryIdentity {
   readonly database: DeliveryDatabase;
 }
 
-/** What a kind of delivery adds to the consumer. */
-interface Sender extends Pick<ConsumeOptions, 'handle'>, Pick<ConsumerKind, 'pendingMax'> {
+/** What a kind of delivery adds to the consumer. It has one of the two handlers. */
+interface Sender extends Partial<Pick<ConsumeOptions, 'handle'>>, Pick<ConsumerKind, 'handleBatch' | 'pendingMax'> {
   readonly selection: Selection;
   readonly activity: Activity;
 }
@@ -149,7 +149,11 @@ async function unreadablePrefixes(
 }
 
 /** Starts a delivery that `prepare` has accepted. */
-export function consume(delivery: Delivery, options: DeliveryOptions, { selection, activity, handle, ...sender }: Sender): RunningDelivery {
+export function consume(
+  delivery: Delivery,
+  options: DeliveryOptions,
+  { selection, activity, handle = () => Promise.reject(new Error('the delivery has no handler')), ...sender }: Sender,
+): RunningDelivery {
   const offsetHint = `, with the next offset that \`ledgerline ${delivery.kind.command} status\` shows, or an earlier one to replay events`;
   const kind: ConsumerKind = {
     ...sender,

@@ -8,7 +8,7 @@ const SECTIONS = [
   'First steps: demo dev accounts transfer',
   'Holds and reversals: hold adjust capture release reverse',
   'Transactions and state: submit import tail get lookup resolve state',
-  'SQL and webhooks: mirror webhook',
+  'SQL, webhooks and brokers: mirror webhook publish',
   'Running a cluster: deploy serve gateway status health members can-stop transfer-leader upgrade',
   'Security and auditing: certs grants audit receipt',
   'Backup and recovery: backup restore reconcile resume snapshot log',

@@ -1,0 +1,23 @@
+// `ledgerline publish run`: parses the broker's flags, checks its files, and runs the publisher.
+import { PUBLISHER } from '../../feeds/delivery/delivery-kind.ts';
+import { readSecurity } from '../../feeds/publish/broker-link.ts';
+import { checkRuntime, parseTarget } from '../../feeds/publish/broker-target.ts';
+import { startPublisher } from '../../feeds/publish/publisher.ts';
+import { type ExitCode, usageError } from '../../shared/exit.ts';
+import type { Context } from '../common/context.ts';
+import { runDelivery } from '../delivery/run-delivery.ts';
+import type { RunArguments } from './publish-commands.ts';
+
+export async function runPublisher(args: RunArguments, context: Context): Promise<ExitCode> {
+  const { oversize, credentialsFile, brokerCa: caFile } = args;
+  if (oversize !== 'stop' && oversize !== 'reference')
+    throw usageError(`--oversize '${oversize}' is neither stop nor reference`, 'omit it to stop at an event that is too large');
+  const settings = { target: parseTarget(args), credentialsFile, caFile, oversize } as const;
+  checkRuntime(settings.target);
+  await readSecurity(settings);
+  return runDelivery(
+    { kind: PUBLISHER, start: (publisher, options, log) => startPublisher(publisher, { ...settings, options }, log) },
+    args,
+    context,
+  );
+}

@@ -1,0 +1,143 @@
+// The connection of a publisher, which all its partitions share. It connects on demand, tries the addresses in turn,
+// bounds every wait, and discards a connection whose state is unknown.
+import { LedgerlineError } from '@ledgerline/client';
+import { CommandError } from '../../shared/exit.ts';
+import {
+  ACKNOWLEDGEMENT_MS,
+  type Address,
+  addressText,
+  type BrokerConnection,
+  BrokerError,
+  CONNECT_MS,
+  type Connect,
+  type ConnectionSettings,
+  type MessageBatch,
+  Refusal,
+  reasonOf,
+} from './broker.ts';
+import { readAuthorities, readCredentials } from './broker-credentials.ts';
+import { BROKER_NAMES, type Target } from './broker-target.ts';
+
+/** After a stop, a batch in flight may still succeed for this long, which avoids its repetition. */
+const STOPPING_MS = 3_000;
+const NOT_TRUSTED = /certificate|altnames/i;
+
+export interface LinkSettings {
+  readonly target: Target;
+  readonly credentialsFile: string | undefined;
+  readonly caFile: string | undefined;
+}
+
+/** Each connection reads the files again, so that a rotation needs no restart. Throws a usage error. */
+export async function readSecurity({ target, credentialsFile, caFile }: LinkSettings): Promise<Omit<ConnectionSettings, keyof Address>> {
+  const tls = caFile === undefined ? {} : { ca: await readAuthorities(caFile) };
+  const credentials = credentialsFile === undefined ? undefined : await readCredentials(credentialsFile, target.broker);
+  return { tls: target.usesTls ? tls : undefined, credentials };
+}
+
+export class BrokerLink {
+  readonly #settings: LinkSettings;
+  readonly #connect: Connect;
+  readonly #closing = new AbortController();
+  /** The next connection starts with the first. */
+  #addresses: readonly Address[];
+  #connection: BrokerConnection | undefined;
+  #opening: Promise<BrokerConnection> | undefined;
+
+  constructor(settings: LinkSettings, connect: Connect) {
+    this.#settings = settings;
+    this.#connect = connect;
+    this.#addresses = settings.target.addresses;
+  }
+
+  /** Resolves once a connection is open. */
+  async connection(): Promise<BrokerConnection> {
+    if (this.#connection?.isClosed === false) return this.#connection;
+    this.#opening ??= this.#open().finally(() => {
+      this.#opening = undefined;
+    });
+    return this.#opening;
+  }
+
+  /** As `BrokerConnection.send`. */
+  async send(batch: MessageBatch, signal: AbortSignal): Promise<number> {
+    const connection = await within(this.connection(), { signal, graceMs: 0 });
+    signal.throwIfAborted();
+    try {
+      return await within(connection.send(batch), { timeoutMs: ACKNOWLEDGEMENT_MS, signal, graceMs: STOPPING_MS });
+    } catch (cause) {
+      if (cause instanceof Refusal) throw cause;
+      connection.close();
+      if (cause instanceof CommandError || LedgerlineError.is(cause)) throw cause;
+      throw new BrokerError(`${this.#name} did not acknowledge it: ${reasonOf(cause)}`, 'check the broker and its log', cause);
+    }
+  }
+
+  close(): void {
+    this.#closing.abort();
+    this.#connection?.close();
+  }
+
+  get #name(): string {
+    return BROKER_NAMES[this.#settings.target.broker];
+  }
+
+  async #open(): Promise<BrokerConnection> {
+    const { signal } = this.#closing;
+    this.#connection?.close();
+    const security = await readSecurity(this.#settings);
+    let failure: unknown;
+    for (const address of this.#addresses) {
+      signal.throwIfAborted();
+      // A server that accepts connections but then hangs must not be chosen every time.
+      this.#addresses = [...this.#addresses.slice(1), address];
+      const connecting = this.#connect({ ...address, ...security });
+      try {
+        this.#connection = await within(connecting, { timeoutMs: CONNECT_MS, signal, graceMs: 0 });
+        signal.throwIfAborted();
+        return this.#connection;
+      } catch (cause) {
+        // The attempt may still succeed after its timeout.
+        connecting.then((late) => late.close()).catch(() => {});
+        // A server's response is more informative than the silence of another.
+        failure = cause instanceof CommandError ? cause : (failure ?? this.#unreachable(address, cause));
+      }
+    }
+    throw failure;
+  }
+
+  #unreachable(address: Address, cause: unknown): BrokerError {
+    const { broker, usesTls } = this.#settings.target;
+    const reason = reasonOf(cause);
+    const [toPlaintext, toTls] = broker === 'rabbitmq' ? ['use amqp://', 'use amqps://'] : ['add --allow-plaintext', 'add --broker-ca'];
+    const transport = usesTls ? `If it has no TLS, ${toPlaintext}` : `If it requires TLS, ${toTls}`;
+    const hint = NOT_TRUSTED.test(reason)
+      ? "give --broker-ca the broker's authority, and --to a name or address that its certificate has"
+      : `check --to, and that the broker runs. ${transport}`;
+    return new BrokerError(`cannot connect to ${this.#name} at ${addressText(address)}: ${reason}`, hint, cause);
+  }
+}
+
+/** Rejects after `timeoutMs`, or `graceMs` after the signal is aborted. The work itself continues. */
+function within<T>(
+  work: Promise<T>,
+  { timeoutMs, signal, graceMs }: { readonly timeoutMs?: number; readonly signal: AbortSignal; readonly graceMs: number },
+): Promise<T> {
+  return new Promise((resolve, reject) => {
+    const timers: NodeJS.Timeout[] = [];
+    const settle = (outcome: () => void): void => {
+      for (const timer of timers) clearTimeout(timer);
+      signal.removeEventListener('abort', onAbort);
+      outcome();
+    };
+    const failAfter = (ms: number, why: string): void => void timers.push(setTimeout(() => settle(() => reject(new Error(why))), ms));
+    const onAbort = (): void => failAfter(graceMs, 'the publisher is stopping');
+    if (timeoutMs !== undefined) failAfter(timeoutMs, `no response within ${timeoutMs} ms`);
+    if (signal.aborted) onAbort();
+    else signal.addEventListener('abort', onAbort);
+    work.then(
+      (value) => settle(() => resolve(value)),
+      (error: unknown) => settle(() => reject(error)),
+    );
+  });
+}

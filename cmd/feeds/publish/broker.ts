@@ -1,0 +1,86 @@
+// The interface between a publisher and the client of one broker. A client makes single attempts: the link has the
+// timeouts, and the consumer has the retries.
+import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
+import { CommandError } from '../../shared/exit.ts';
+import { PUBLISHER } from '../delivery/delivery-kind.ts';
+import type { Credentials } from './broker-credentials.ts';
+
+export const ID_HEADER = PUBLISHER.idHeader;
+/** The time for one address to accept a connection and its credentials. */
+export const CONNECT_MS = 5_000;
+/** The time for the acknowledgement of a batch. */
+export const ACKNOWLEDGEMENT_MS = 15_000;
+
+export interface Message {
+  readonly offset: number;
+  readonly id: string;
+  /** Only Kafka uses it. */
+  readonly key: string;
+  readonly body: Buffer;
+}
+
+export interface MessageBatch {
+  readonly partition: number;
+  /** In the order of the log, and never empty. */
+  readonly messages: readonly Message[];
+  /** See `DeliveryRecords.generation`. */
+  readonly generation: string;
+  /** Given the body of a stored message of this generation, returns the last offset that need not be sent again. */
+  readonly storedThrough: (body: Buffer) => Promise<number>;
+}
+
+export interface Address {
+  readonly host: string;
+  readonly port: number;
+}
+
+export interface ConnectionSettings extends Address {
+  /** Without `ca`, the authorities of Node.js apply. */
+  readonly tls: { readonly ca?: string } | undefined;
+  readonly credentials: Credentials | undefined;
+}
+
+export interface BrokerConnection {
+  readonly isClosed: boolean;
+  /**
+   * Resolves with the number of leading messages that the broker has acknowledged as stored, at least 1. After any
+   * rejection other than a `Refusal`, the connection is discarded.
+   */
+  send(batch: MessageBatch): Promise<number>;
+  /** Does not wait for the broker. */
+  close(): void;
+}
+
+export type Connect = (settings: ConnectionSettings) => Promise<BrokerConnection>;
+
+/** A failure of the broker, with the operator's next step. */
+export class BrokerError extends CommandError {
+  constructor(message: string, hint: string, cause?: unknown) {
+    super(message, { code: 'BROKER', hint, cause });
+  }
+}
+
+/** The broker has responded that it does not store the first message. */
+export class Refusal extends BrokerError {}
+
+/** The batch, or one of its messages, exceeds a limit of the broker. */
+export class TooLarge extends Refusal {
+  constructor(message: string, setting: string) {
+    super(message, `raise ${setting}`);
+  }
+}
+
+/** The message of the innermost cause, because the clients wrap a network error several times. */
+export function reasonOf(error: unknown): string {
+  let inner = error;
+  for (let depth = 0; depth < 10 && inner instanceof Error; depth++) {
+    const next: unknown = inner instanceof AggregateError ? inner.errors.at(-1) : inner.cause;
+    if (!(next instanceof Error)) break;
+    inner = next;
+  }
+  return messageOf(inner).trim();
+}
+
+export function addressText({ host, port }: Address): string {
+  return host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`;
+}

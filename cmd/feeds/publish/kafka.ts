@@ -1,0 +1,92 @@
+// Publishes to a topic of Kafka, with `acks=all`. The producer is not idempotent, because that would not cover a restart
+// or a takeover. It does not retry either: with one batch in flight, the publisher's retries keep the order.
+import { AuthenticationError, compatibilityPartitioner, findErrorBy, ProduceAcks, Producer } from '@platformatic/kafka';
+import { isLoopback } from '../../gateway/hosts.ts';
+import {
+  ACKNOWLEDGEMENT_MS,
+  type Address,
+  type BrokerConnection,
+  BrokerError,
+  CONNECT_MS,
+  type Connect,
+  ID_HEADER,
+  reasonOf,
+  TooLarge,
+} from './broker.ts';
+import type { KafkaTarget } from './broker-target.ts';
+
+/** The broker waits this long for its replicas, so that its error arrives before the timeout of the batch. */
+const REPLICATION_MS = 10_000;
+const HEADER_NAME = Buffer.from(ID_HEADER);
+
+export function kafkaConnector(target: KafkaTarget): Connect {
+  const { topic } = target;
+  return async ({ host, port, tls, credentials }) => {
+    const producer = new Producer({
+      clientId: 'ledgerline',
+      bootstrapBrokers: [{ host, port }],
+      ...(tls !== undefined && { tls }),
+      ...(credentials?.kind === 'password' && {
+        sasl: { mechanism: credentials.mechanism, username: credentials.username, password: credentials.password },
+      }),
+      ...{ connectTimeout: CONNECT_MS, timeout: REPLICATION_MS, requestTimeout: ACKNOWLEDGEMENT_MS, retries: 0 },
+      // That of the Java client, so that other producers put a key into the same partition.
+      partitioner: compatibilityPartitioner,
+    });
+    const readMetadata = async (): Promise<void> =>
+      checkBrokers((await producer.metadata({ topics: [topic], autocreateTopics: false })).brokers.values(), target);
+    const connection: BrokerConnection = {
+      get isClosed() {
+        return producer.closed;
+      },
+      close: () => void producer.close(true).catch(() => {}),
+      async send({ messages }) {
+        const records = messages.map(({ id, key, body }) => ({
+          ...{ topic, key: Buffer.from(key), value: body },
+          headers: new Map([[HEADER_NAME, Buffer.from(id)]]),
+        }));
+        try {
+          await readMetadata();
+          await producer.send({ messages: records, acks: ProduceAcks.ALL, autocreateTopics: false });
+        } catch (cause) {
+          throw explained(cause, topic);
+        }
+        return messages.length;
+      },
+    };
+    try {
+      await readMetadata();
+    } catch (cause) {
+      connection.close();
+      throw explained(cause, topic);
+    }
+    return connection;
+  };
+}
+
+/** The client connects to the addresses that the cluster advertises, and not only to those of `--to`. */
+function checkBrokers(brokers: Iterable<Address>, { usesTls, allowsPlaintext }: KafkaTarget): void {
+  const remote = usesTls || allowsPlaintext ? undefined : [...brokers].find(({ host }) => !isLoopback(host));
+  if (remote === undefined) return;
+  throw new BrokerError(
+    `Kafka advertises the broker ${remote.host}, so transactions would cross the network unencrypted`,
+    'use a listener with TLS, or add --allow-plaintext',
+  );
+}
+
+function explained(cause: unknown, topic: string): unknown {
+  if (!(cause instanceof Error) || cause instanceof BrokerError) return cause;
+  const has = (...ids: string[]): boolean => ids.some((id) => findErrorBy(cause, 'apiId', id) !== null);
+  const reason = reasonOf(cause);
+  if (has('MESSAGE_TOO_LARGE', 'RECORD_LIST_TOO_LARGE'))
+    return new TooLarge(`it exceeds the max.message.bytes of the topic ${topic}`, 'max.message.bytes');
+  if (has('UNKNOWN_TOPIC_OR_PARTITION') || reason.startsWith('Unknown topic'))
+    return new BrokerError(`Kafka has no topic ${topic}`, 'create it, or correct --topic');
+  if (findErrorBy(cause, 'code', AuthenticationError.code) !== null)
+    return new BrokerError(`Kafka refused the credentials: ${reason}`, 'check --credentials-file, and its mechanism');
+  if (has('TOPIC_AUTHORIZATION_FAILED'))
+    return new BrokerError(`Kafka refused access to the topic ${topic}`, 'allow the user the operation Write on it');
+  if (has('NOT_ENOUGH_REPLICAS', 'NOT_ENOUGH_REPLICAS_AFTER_APPEND'))
+    return new BrokerError(`the topic ${topic} has too few in-sync replicas`, 'check its brokers, and min.insync.replicas');
+  return cause;
+}

@@ -1,0 +1,223 @@
+// Publishes to a stream of NATS JetStream, which stores each event once and in order (docs/internals/publisher.md).
+//
+// Every message is conditional on the stream's last sequence. Within a batch, it is also conditional on the id of the
+// message before it, or the rest of a refused batch could follow a rival's first message. After any failure, the
+// position is read from the stream again, and the events that the stream has are skipped.
+import { randomBytes } from 'node:crypto';
+import { connect, errors, headers, jwtAuthenticator, type NatsConnection, type NodeConnectionOptions } from '@nats-io/transport-node';
+import {
+  ACKNOWLEDGEMENT_MS,
+  addressText,
+  type BrokerConnection,
+  BrokerError,
+  CONNECT_MS,
+  type Connect,
+  type ConnectionSettings,
+  ID_HEADER,
+  type Message,
+  type MessageBatch,
+  Refusal,
+  reasonOf,
+  TooLarge,
+} from './broker.ts';
+import type { NatsTarget } from './broker-target.ts';
+
+/** The `err_code` values of the JetStream API. */
+const ERROR = { noMessage: 10037, tooLarge: 10054, noStream: 10059, otherStream: 10060, wrongLastId: 10070, wrongSequence: 10071 };
+/** An idle connection is closed after three pings without a response. */
+const PING_MS = 5_000;
+
+interface Reply {
+  readonly error?: { readonly err_code: number; readonly description: string };
+  readonly seq?: number;
+  readonly duplicate?: boolean;
+  readonly state?: { readonly last_seq: number };
+  readonly config?: { readonly storage: string; readonly no_ack?: boolean; readonly persist_mode?: string };
+  readonly message?: { readonly hdrs?: string; readonly data?: string };
+}
+
+/** Another writer has changed the stream. */
+class Conflict extends Refusal {}
+
+/** `onTruncated` is called if the stream assigns a sequence that it had already acknowledged. */
+export function natsConnector(target: NatsTarget, onTruncated: (sequence: number) => void): Connect {
+  let highest = 0;
+  const onStored = (sequence: number): void => {
+    if (sequence <= highest) onTruncated(sequence);
+    highest = sequence;
+  };
+  return async (settings) => {
+    const nats = await connect(optionsOf(settings)).catch((cause: unknown) => {
+      if (!(cause instanceof errors.AuthorizationError || cause instanceof errors.UserAuthenticationExpiredError)) throw cause;
+      throw new BrokerError(`NATS refused the credentials: ${reasonOf(cause)}`, 'check --credentials-file');
+    });
+    const stream = new StreamConnection(nats, target, onStored);
+    try {
+      await stream.readLastSequence();
+    } catch (error) {
+      stream.close();
+      throw error;
+    }
+    return stream;
+  };
+}
+
+function optionsOf({ tls, credentials, ...address }: ConnectionSettings): NodeConnectionOptions {
+  // The client passes these to Node.js, which would otherwise check the certificate of an IP address for `localhost`.
+  const verified = { ...tls, host: address.host };
+  return {
+    servers: addressText(address),
+    name: 'ledgerline',
+    tls: tls === undefined ? null : verified,
+    // It would resend buffered messages, and connect to servers that --to does not name.
+    reconnect: false,
+    timeout: CONNECT_MS,
+    pingInterval: PING_MS,
+    noAsyncTraces: true,
+    ...(credentials?.kind === 'password' && { user: credentials.username, pass: credentials.password }),
+    ...(credentials?.kind === 'token' && { token: credentials.token }),
+    ...(credentials?.kind === 'jwt' && { authenticator: jwtAuthenticator(credentials.jwt, Buffer.from(credentials.seed)) }),
+  };
+}
+
+/** What is known about the stream. It stays true for as long as every conditional write succeeds. */
+interface Position {
+  sequence: number;
+  /** For each partition, the last offset that the stream has. */
+  readonly stored: Map<number, { readonly generation: string; readonly offset: number }>;
+}
+
+class StreamConnection implements BrokerConnection {
+  readonly #nats: NatsConnection;
+  readonly #target: NatsTarget;
+  readonly #onStored: (sequence: number) => void;
+  #position: Position | undefined;
+  /** The conditions cover the whole stream, so the batches of all partitions take turns. */
+  #turn: Promise<unknown> = Promise.resolve();
+  #isDiscarded = false;
+
+  constructor(nats: NatsConnection, target: NatsTarget, onStored: (sequence: number) => void) {
+    this.#nats = nats;
+    this.#target = target;
+    this.#onStored = onStored;
+  }
+
+  get isClosed(): boolean {
+    return this.#isDiscarded || this.#nats.isClosed();
+  }
+
+  close(): void {
+    this.#isDiscarded = true;
+    this.#nats.close().catch(() => {});
+  }
+
+  send(batch: MessageBatch): Promise<number> {
+    // After a takeover, the first conflict is expected.
+    const attempts = () =>
+      this.#attempt(batch).catch((error) => (error instanceof Conflict ? this.#attempt(batch) : Promise.reject(error)));
+    const sending = this.#turn.then(attempts);
+    this.#turn = sending.catch(() => {});
+    return sending;
+  }
+
+  /** Rejects unless the stream exists, and acknowledges messages that it has written to disk. */
+  async readLastSequence(): Promise<number> {
+    const { stream } = this.#target;
+    const { state, config, error } = await this.#request(`$JS.API.STREAM.INFO.${stream}`, '');
+    if (state === undefined || config === undefined) throw this.#refusal(error);
+    if (config.storage !== 'file' || config.no_ack === true || config.persist_mode === 'async')
+      throw new Refusal(
+        `the stream ${stream} does not acknowledge durable storage`,
+        'create it with file storage, acknowledgements and the default persist mode',
+      );
+    return state.last_seq;
+  }
+
+  async #attempt(batch: MessageBatch): Promise<number> {
+    const { partition, generation, messages } = batch;
+    // The sequence is read first, so that any later write by another instance fails the first condition.
+    const position = this.#position ?? { sequence: await this.readLastSequence(), stored: new Map() };
+    this.#position = undefined;
+    if (position.stored.get(partition)?.generation !== generation)
+      position.stored.set(partition, { generation, offset: await this.#readStoredOffset(batch) });
+    const storedOffset = position.stored.get(partition)?.offset ?? 0;
+    const known = messages.filter(({ offset }) => offset <= storedOffset).length;
+    if (known > 0) {
+      this.#position = position;
+      return known;
+    }
+    const count = await this.#publish(batch, position.sequence);
+    position.sequence += count;
+    position.stored.set(partition, { generation, offset: messages[count - 1]?.offset ?? storedOffset });
+    if (count === messages.length) this.#position = position;
+    return count;
+  }
+
+  /** Returns 0 unless the last message of the partition's subject belongs to the batch's generation. */
+  async #readStoredOffset({ partition, generation, storedThrough }: MessageBatch): Promise<number> {
+    const { stream, subject } = this.#target;
+    const query = JSON.stringify({ last_by_subj: `${subject}.${partition}` });
+    const { message, error } = await this.#request(`$JS.API.STREAM.MSG.GET.${stream}`, query);
+    if (error?.err_code === ERROR.noMessage) return 0;
+    if (message === undefined) throw this.#refusal(error);
+    const { hdrs = '', data = '' } = message;
+    const isOwn = Buffer.from(hdrs, 'base64').includes(`\r\nNats-Msg-Id: ${generation}.`);
+    return isOwn ? storedThrough(Buffer.from(data, 'base64')) : 0;
+  }
+
+  async #publish({ partition, generation, messages }: MessageBatch, lastSequence: number): Promise<number> {
+    const { stream, subject } = this.#target;
+    // No id is used twice, because the server would acknowledge a repeated one without storing its message.
+    const prefix = `${generation}.${randomBytes(8).toString('hex')}.`;
+    const publish = async ({ id, body }: Message, at: number): Promise<void> => {
+      const fields = headers();
+      fields.append(ID_HEADER, id);
+      fields.append('Nats-Msg-Id', `${prefix}${at}`);
+      fields.append('Nats-Expected-Stream', stream);
+      fields.append('Nats-Expected-Last-Sequence', String(lastSequence + at));
+      if (at > 0) fields.append('Nats-Expected-Last-Msg-Id', `${prefix}${at - 1}`);
+      const { seq, duplicate, error } = await this.#request(`${subject}.${partition}`, body, fields);
+      if (error !== undefined) throw this.#refusal(error);
+      if (seq !== lastSequence + at + 1 || duplicate === true) throw this.#conflict(`it has the sequence ${seq}`);
+      this.#onStored(seq);
+    };
+    const results = await Promise.allSettled(messages.map(publish));
+    const [first] = results;
+    if (first?.status === 'rejected') throw first.reason;
+    const failed = results.findIndex(({ status }) => status === 'rejected');
+    return failed === -1 ? results.length : failed;
+  }
+
+  async #request(subject: string, body: string | Buffer, fields?: ReturnType<typeof headers>): Promise<Reply> {
+    try {
+      return (await this.#nats.request(subject, body, { timeout: ACKNOWLEDGEMENT_MS, ...(fields && { headers: fields }) })).json<Reply>();
+    } catch (cause) {
+      const reason = reasonOf(cause);
+      if (reason.includes('max_payload')) throw new TooLarge("it exceeds the server's max_payload", 'max_payload');
+      if (/permissions violation/i.test(reason))
+        throw new BrokerError(`NATS refused a request: ${reason}`, 'give the user the permissions that docs/brokers.md lists');
+      if (!(cause instanceof errors.RequestError && cause.isNoResponders())) throw cause;
+      if (fields === undefined) throw new BrokerError('JetStream does not respond', 'enable it on the server, and for the account');
+      throw new BrokerError(`no stream responds on the subject ${subject}`, this.#subjectHint);
+    }
+  }
+
+  get #subjectHint(): string {
+    const { stream, subject } = this.#target;
+    return `check --subject, and that the stream ${stream} has the subject ${subject}.>`;
+  }
+
+  #refusal(error: Reply['error']): BrokerError {
+    const { stream, subject } = this.#target;
+    const { err_code: code, description = 'an unexpected response' } = error ?? {};
+    if (code === ERROR.wrongSequence || code === ERROR.wrongLastId) return this.#conflict(description);
+    if (code === ERROR.tooLarge) return new TooLarge(`it exceeds the max_msg_size of the stream ${stream}`, 'max_msg_size');
+    if (code === ERROR.noStream) return new Refusal(`NATS has no stream ${stream}`, `create it, with the subject ${subject}.>`);
+    if (code === ERROR.otherStream) return new Refusal('its subject belongs to another stream', this.#subjectHint);
+    return new Refusal(`the stream ${stream} responded: ${description}`, "check the stream's limits, and the server's disk and log");
+  }
+
+  #conflict(detail: string): Conflict {
+    return new Conflict(`the stream ${this.#target.stream} has another writer: ${detail}`, 'give each publisher its own stream');
+  }
+}

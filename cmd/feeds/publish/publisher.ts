@@ -1,0 +1,159 @@
+// One instance of a publisher: a delivery that sends batches of transactions to a broker (docs/brokers.md).
+import { type CommittedTransaction, LedgerlineError } from '@ledgerline/client';
+import { type Batch, type BatchContext, idempotencyKeyOf, isOfCluster, parseCursor } from '@ledgerline/client/internal';
+import type { Logger } from 'pino';
+import { CommandError, describeError } from '../../shared/exit.ts';
+import { consume, type Delivery, type DeliveryOptions, explain, prepare, type RunningDelivery } from '../delivery/delivery.ts';
+import { Activity } from '../delivery/delivery-activity.ts';
+import type { Selection } from '../delivery/delivery-records.ts';
+import type { Feed } from '../run-feed.ts';
+import { BATCH_MESSAGES_MAX, BatchSender, Oversize, type Send } from './batch-sender.ts';
+import { addressText, BrokerError, type Connect } from './broker.ts';
+import { BrokerLink, type LinkSettings } from './broker-link.ts';
+import type { Target } from './broker-target.ts';
+
+/** One batch is in flight while the next is read. */
+const PENDING_MAX = 2 * BATCH_MESSAGES_MAX;
+
+export interface PublisherSettings extends LinkSettings {
+  readonly oversize: 'stop' | 'reference';
+  readonly options: DeliveryOptions;
+}
+
+export async function startPublisher(delivery: Delivery, settings: PublisherSettings, log: Logger): Promise<Feed> {
+  const { target, options } = settings;
+  const link = new BrokerLink(settings, await loadConnector(target, log));
+  const selection = await prepare(delivery, options, log);
+  const { addresses, allowsPlaintext: _, ...destination } = target;
+  const fields = { ...destination, addresses: addresses.map(addressText), filters: selection.filters };
+  log.info({ event: 'publisher-started', ...fields }, 'starting the publisher');
+  const { ended, status, close } = new Publisher({ delivery, settings, selection, link, log }).running;
+  return { ended: ended.finally(() => link.close()), status, close, probe: () => link.connection() };
+}
+
+/** Loads only the client of this broker. */
+async function loadConnector(target: Target, log: Logger): Promise<Connect> {
+  if (target.broker === 'kafka') return (await import('./kafka.ts')).kafkaConnector(target);
+  if (target.broker === 'rabbitmq') return (await import('./rabbitmq.ts')).rabbitConnector(target);
+  return (await import('./nats.ts')).natsConnector(target, (sequence) =>
+    log.error(
+      { event: 'publisher-stream-truncated', sequence },
+      'the stream has lost acknowledged messages, or was created again: replay them with `ledgerline publish move`',
+    ),
+  );
+}
+
+interface PublisherParts {
+  readonly delivery: Delivery;
+  readonly settings: PublisherSettings;
+  readonly selection: Selection;
+  readonly link: BrokerLink;
+  readonly log: Logger;
+}
+
+/** The state of a partition, from one load of its checkpoint to the next. */
+interface PartitionRun {
+  readonly generation: string;
+  readonly sender: BatchSender;
+}
+
+class Publisher {
+  readonly running: RunningDelivery;
+  readonly #parts: PublisherParts;
+  readonly #activity = new Activity();
+  /** The consumer has a new signal whenever it loads a checkpoint. */
+  readonly #runs = new WeakMap<AbortSignal, PartitionRun>();
+
+  constructor(parts: PublisherParts) {
+    const { delivery, settings, selection } = parts;
+    this.#parts = parts;
+    const handleBatch = (batch: Batch, context: BatchContext): Promise<number> => this.#handle(batch, context);
+    this.running = consume(delivery, settings.options, { selection, activity: this.#activity, handleBatch, pendingMax: PENDING_MAX });
+  }
+
+  async #handle(batch: Batch, context: BatchContext): Promise<number> {
+    const [first] = batch;
+    const { partition, offset } = first;
+    const failures = this.#activity.failuresOf(partition, context.signal);
+    try {
+      const count = await this.#publish(batch, context);
+      failures.clear();
+      return count;
+    } catch (cause) {
+      if (context.signal.aborted) throw cause;
+      const { message: reason, hint } = describeError(cause);
+      const attempts = context.attempt + 1;
+      failures.set(offset, { partition, offset, webhookId: idempotencyKeyOf(first), attempts, reason, response: undefined });
+      if (cause instanceof Oversize) this.running.stop(this.#oversizeError(first, cause));
+      throw new BrokerError(`offset ${offset} of partition ${partition} was not published: ${reason}`, hint, cause);
+    }
+  }
+
+  async #publish(batch: Batch, context: BatchContext): Promise<number> {
+    const { link, settings, log } = this.#parts;
+    const [first] = batch;
+    const { partition, offset } = first;
+    const { generation, sender } = this.#runs.get(context.signal) ?? (await this.#beginRun(partition, context));
+    const storedThrough = (body: Buffer): Promise<number> => this.#storedThrough(body, first);
+    const send: Send = (messages) => link.send({ partition, generation, messages, storedThrough }, context.signal);
+    try {
+      return await sender.send(batch, send);
+    } catch (error) {
+      if (!(error instanceof Oversize) || settings.oversize === 'stop') throw error;
+      const count = await send([sender.reference(first)]);
+      log.warn({ event: 'publisher-oversize', partition, offset, bytes: error.bytes }, 'published a reference to an oversized event');
+      return count;
+    }
+  }
+
+  async #beginRun(partition: number, { startedAfter, signal }: BatchContext): Promise<PartitionRun> {
+    const { delivery, settings, selection } = this.#parts;
+    const generation = await delivery.records.generation(selection, { partition, startedAfter });
+    // The move has revoked the lease, so the consumer loads the checkpoint again.
+    if (generation === undefined) throw new Error('the checkpoint has been moved');
+    const run = { generation, sender: new BatchSender(settings.target.broker === 'kafka' ? settings.target.keyTag : undefined) };
+    this.#runs.set(signal, run);
+    return run;
+  }
+
+  /** The broker can be ahead of the checkpoint, and thus beyond the fork of a restore that the checkpoint precedes. */
+  async #storedThrough(body: Buffer, { partition, offset: next }: CommittedTransaction): Promise<number> {
+    const { delivery, log } = this.#parts;
+    const { place }: { readonly place?: string } = JSON.parse(body.toString()).data;
+    if (place === undefined) return 0;
+    const cursor = parseCursor(place);
+    const offset = isOfCluster(cursor, delivery.cluster) ? cursor.offset : await this.#sharedThrough(place);
+    if (offset >= next) log.info({ event: 'publisher-resumed', partition, offset }, 'skipping the events that the stream already has');
+    return offset;
+  }
+
+  /** The last offset up to a cursor of another cluster that this one has too. Stops the feed if it lacks the cursor. */
+  async #sharedThrough(place: string): Promise<number> {
+    const { delivery, settings, log } = this.#parts;
+    const { partition, offset } = parseCursor(place);
+    try {
+      await delivery.client.checkCursor(place);
+      return offset;
+    } catch (error) {
+      if (LedgerlineError.is(error) && error.code === 'COMPACTED') return 0;
+      if (!LedgerlineError.is(error) || error.code !== 'OTHER_HISTORY') throw error;
+      const { restoredOffset } = error;
+      if (restoredOffset !== undefined && settings.options.rewind) {
+        const fields = { event: 'publisher-rewound', partition, offset: restoredOffset, previousOffset: offset };
+        log.warn(fields, "a restore has lost the stream's last event, so delivery continues after the restored offset");
+        return restoredOffset;
+      }
+      const message = `the last event of the stream, offset ${offset}, is not in the log of this cluster`;
+      this.running.stop(explain(delivery, new LedgerlineError('OTHER_HISTORY', message, { restoredOffset }), partition));
+      throw error;
+    }
+  }
+
+  #oversizeError({ partition, offset }: CommittedTransaction, { bytes, refusal }: Oversize): CommandError {
+    const skip = this.#parts.delivery.moveCommand(partition, offset + 1);
+    return new CommandError(`offset ${offset} of partition ${partition} is an event of ${bytes} bytes, and ${refusal.message}`, {
+      code: 'OVERSIZE',
+      hint: `${refusal.hint}, add --oversize reference, or skip the event with \`${skip}\``,
+    });
+  }
+}
