@@ -31,7 +31,7 @@ LONG_FORMS := sim model planted-bugs exhaustive crash-states bit-sweep power-cut
   soak replacement-test upgrade-test bad-clients-test console-test archive-test package-test kubernetes-test \
   planted-bugs chaos-planted-bugs chaos-service bench bench-peers bench-transfers bench-archive bench-growth \
   bench-clients bench-log bench-storage bench-webhook bank chaos-bank strangers chaos crash views replacement packages console-million \
-  bench-mirror bench-aged bench-refunds bench-reconcile bench-overload release compose-test systemd-test upgrade-keys-test
+  bench-publish bench-mirror bench-aged bench-refunds bench-reconcile bench-overload release compose-test systemd-test upgrade-keys-test
 
 ### First steps
 
@@ -313,6 +313,11 @@ bench-aged: build
 ## The checkpoint is in PostgreSQL, or with SQLITE=1 in a file, which needs Node.js 22.13
 bench-webhook: build
 	@$(NODE) build/test/bench/webhook.js $(if $(SQLITE),--sqlite) $(if $(SHORT),--short) $(if $(JSON),--json '$(JSON)')
+
+## Each broker against an ordered webhook and a tail, and memory in an outage
+## ONLY=nats, rabbitmq or kafka. SHORT=1 is a smoke test. Kafka needs Node.js 22.22
+bench-publish: build
+	@$(NODE) build/test/bench/publish.js $(if $(ONLY),--only '$(ONLY)') $(if $(SHORT),--short) $(if $(JSON),--json '$(JSON)')
 
 ## Partial refunds against whole reversals, and their memory: ONLY=rate or memory
 ## PAYMENTS=20000 sizes each measurement. SHORT=1 is a smoke test
