@@ -78,6 +78,10 @@ export const FEED_EVENTS: EventMeanings = {
     'The mirror has moved `lost` transactions after `offset` to `lost_transactions`. Check that they are resubmitted.',
   ],
   'mirror-publication': ['warn', 'A rewind affects a publication of the mirror. Check its subscribers.'],
+  'mirror-unpublished': [
+    'warn',
+    'A publication may cover only another mirror of this ledger. After a rebuild, move it as the message says.',
+  ],
   'webhook-rewound': [
     'warn',
     'A restore has lost the checkpoint, so delivery continues after `offset`. Resubmitted payments are sent again.',

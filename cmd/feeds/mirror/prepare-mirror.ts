@@ -6,6 +6,7 @@ import type { DatabasePool } from '../database-pool.ts';
 import type { FeedOptions } from '../run-feed.ts';
 import { checkHistory, type LogEnd } from './history.ts';
 import { Mirror, type MirrorOptions } from './mirror.ts';
+import { unpublishedWarnings } from './publications.ts';
 import { adoptSchema, checkPrivileges, readMirror } from './schema.ts';
 
 export interface MirrorConnections extends Pick<MirrorOptions, 'ledger' | 'schema' | 'timeoutMs'> {
@@ -29,6 +30,7 @@ export async function prepareMirror(
     logEnds,
     start: async (onState, log) => {
       await adoptSchema(pool, schema);
+      for (const warning of await unpublishedWarnings(pool, ledger, schema)) log.warn({ event: 'mirror-unpublished' }, warning);
       const targets = once ? logEnds : undefined;
       return new Mirror({ ledger, store: postgresStore({ pool }), schema, timeoutMs, targets, rewind, onState, log });
     },

@@ -25,7 +25,7 @@ export interface StoredMirror {
 
 export const LEASE_NAME = 'mirror';
 /** The record that marks a schema as a mirror. Its value is JSON with `version` and `cluster`. */
-const MARKER = 'mirror';
+export const MARKER = 'mirror';
 /** Raising this stops earlier releases. A column that can be filled afterwards does not need that. */
 const VERSION = 1;
 /** SQLSTATEs of a table that another instance has created first. */
