@@ -12,6 +12,7 @@ import * as delayed from '../../client-sdk/examples/recipes/delayed-funds.ts';
 import { openDispute, winDispute } from '../../client-sdk/examples/recipes/disputes.ts';
 import * as erasure from '../../client-sdk/examples/recipes/erasure.ts';
 import { checkout } from '../../client-sdk/examples/recipes/marketplace-checkout.ts';
+import { bodiesOf } from '../../client-sdk/examples/recipes/merchant-webhooks.ts';
 import { balanceSheet, closeMonth, postLine } from '../../client-sdk/examples/recipes/month-end-close.ts';
 import * as refunds from '../../client-sdk/examples/recipes/partial-refund.ts';
 import * as migration from '../../client-sdk/examples/recipes/postgres-migration.ts';
@@ -201,6 +202,11 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
       -BigInt(bank.balance),
       BigInt(totals.assets['EUR/2'].balance),
     ],
+  },
+  'merchant-webhooks.md': {
+    setUp: funded({ 'sellers:ann': 9_00n, 'sellers:ben': 18_00n }),
+    run: async (ledger) => bodiesOf((await ledger.get(2)) ?? assert.fail()),
+    resultOf: ([{ items }]) => bodiesOf({ ...items[0], legs: items[0].legs.map((leg: Json) => ({ ...leg, amount: BigInt(leg.amount) })) }),
   },
   'month-end-close.md': {
     setUp: funded({ 'merchants:ann': 70_00n }),

@@ -104,8 +104,10 @@ function recipe(page: string) {
   return { code, partitions: isSaga ? [1, 2] : [1], setUp: (ledger: Ledgerline) => setUp(ledger.accounts()) };
 }
 
-/** Reconciliation writes nothing, and stores/postgres-migration.test.ts kills the migration. */
-const PAGES = Object.keys(SCENARIOS).filter((page) => !['reconciliation.md', 'postgres-migration.md'].includes(page));
+/** Reconciliation and the webhooks only read, and stores/postgres-migration.test.ts kills the migration. */
+const PAGES = Object.keys(SCENARIOS).filter(
+  (page) => !['reconciliation.md', 'merchant-webhooks.md', 'postgres-migration.md'].includes(page),
+);
 const SAGA = recipe('between-partitions.md');
 const TUTORIAL = printed('docs/first-service.md', 'Ledgerline.connect');
 

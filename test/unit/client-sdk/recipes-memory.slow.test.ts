@@ -13,6 +13,7 @@ import * as delayed from '../../../client-sdk/examples/recipes/delayed-funds.ts'
 import * as disputes from '../../../client-sdk/examples/recipes/disputes.ts';
 import * as erasure from '../../../client-sdk/examples/recipes/erasure.ts';
 import * as marketplace from '../../../client-sdk/examples/recipes/marketplace-checkout.ts';
+import { bodiesOf } from '../../../client-sdk/examples/recipes/merchant-webhooks.ts';
 import * as books from '../../../client-sdk/examples/recipes/month-end-close.ts';
 import * as refunds from '../../../client-sdk/examples/recipes/partial-refund.ts';
 import * as migration from '../../../client-sdk/examples/recipes/postgres-migration.ts';
@@ -77,6 +78,7 @@ const RECIPES: Readonly<Record<string, Day>> = {
   },
   'reconciliation.md': ({ accounts, id, at }) =>
     bank.reconcile(accounts, { since: new Date(SET_UP_AT), until: at }, [{ reference: id, amount }]),
+  'merchant-webhooks.md': async ({ ledger }) => bodiesOf((await ledger.get(2)) ?? assert.fail()),
   'month-end-close.md': async ({ accounts, id, at }) => {
     await books.postLine(accounts, id, { id, merchant: 'ann', amount, settledAt: at });
     await books.closeMonth(accounts, at, await books.balanceSheet(accounts, at));
