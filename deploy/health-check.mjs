@@ -27,7 +27,7 @@ async function checkPort(listen, { isHttps }) {
 }
 
 const listen = main.includes('--listen') ? main[main.indexOf('--listen') + 1] : undefined;
-if (/ (?:mirror|webhook) run\b/.test(main.join(' '))) {
+if (/ (?:mirror|webhook|publish) run\b/.test(main.join(' '))) {
   // A feed without a port has nothing to check: it exits when it stops.
   if (listen !== undefined) await checkPort(listen, { isHttps: false });
 } else if (main.includes('gateway')) {

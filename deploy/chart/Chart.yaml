@@ -1,6 +1,6 @@
 apiVersion: v2
 name: ledgerline
-description: A replicated double-entry ledger, with its gateways, mirrors and webhooks
+description: A replicated double-entry ledger, with its gateways, mirrors, webhooks and publishers
 type: application
 version: 0.7.0
 appVersion: 0.7.0

@@ -88,6 +88,17 @@ mirrors: {}
 #     role: reader             # sends every transaction; `scoped` sends what the grant `orders` may read
 webhooks: {}
 
+# A publisher sends transactions to a broker: docs/brokers.md. It has the keys of a webhook except `secret`, and these.
+#   events:
+#     to: kafka://a:9092,b:9092  # or nats://a:4222, or amqps://mq/VHOST
+#     topic: ledger              # Kafka, which also takes `keyTag`. NATS needs `stream`, and RabbitMQ `exchange`
+#     subject: ledgerline        # only NATS and RabbitMQ
+#     oversize: stop             # or reference
+#     credentialsSecret: events  # a Secret whose key `credentials` is the file for --credentials-file
+#     brokerCaSecret: kafka-ca   # a Secret whose key `ca.crt` is the broker's CA; by default, the public CAs
+#     allowPlaintext: false      # true connects without TLS
+publishers: {}
+
 monitoring:
   # PodMonitors and a PrometheusRule. `auto` creates them if the Prometheus Operator is installed.
   # Only `podMonitor: true` includes the gateways, for which Prometheus gets a certificate with the role reader.

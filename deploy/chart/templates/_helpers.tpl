@@ -129,12 +129,17 @@ securityContext:
 {{ if and (include "ledgerline.unreconciled" .) .Values.restore.paused }}true{{ end }}
 {{- end }}
 
+{{/* The settings of each feed, by kind and name. */}}
+{{- define "ledgerline.feeds" -}}
+{{ dict "mirror" .Values.mirrors "webhook" .Values.webhooks "publisher" .Values.publishers | toJson }}
+{{- end }}
+
 {{/* (list ROOT COMPONENT SETTINGS). Not empty if a restore keeps this Deployment at 0 replicas. */}}
 {{- define "ledgerline.off" -}}
 {{- $root := first . -}}
 {{- $kind := index . 1 | splitList "-" | first -}}
 {{- $runsInPause := or (eq $kind "reconcile") (and (eq $kind "mirror") (last .).rewind) -}}
-{{- if and ($root.Values.restore).drill (has $kind (list "mirror" "webhook")) }}true
+{{- if and ($root.Values.restore).drill (hasKey (include "ledgerline.feeds" $root | fromJson) $kind) }}true
 {{- else if and $runsInPause (include "ledgerline.paused" $root) }}
 {{- else }}{{ include "ledgerline.unreconciled" $root }}
 {{- end }}
@@ -145,7 +150,7 @@ securityContext:
 {{- $all := dict -}}
 {{- if .Values.gateway.replicas }}{{ $_ := set $all "gateway" .Values.gateway }}{{ end -}}
 {{- if include "ledgerline.paused" . }}{{ $_ := set $all "reconcile" (set (deepCopy .Values.gateway) "replicas" 1) }}{{ end -}}
-{{- range $kind, $feeds := dict "mirror" .Values.mirrors "webhook" .Values.webhooks -}}
+{{- range $kind, $feeds := include "ledgerline.feeds" . | fromJson -}}
 {{- range $feed, $settings := $feeds }}{{ $_ := set $all (print $kind "-" $feed) $settings }}{{ end -}}
 {{- end -}}
 {{ toJson $all }}
@@ -237,7 +242,7 @@ securityContext:
   secret: {{ $name }}-reconcile.gateway-tls
   sans: {{ append (include "ledgerline.dnsNames" (list . (print $name "-reconcile")) | fromJsonArray) "localhost" | uniq | toJson }}
 {{- end }}
-{{- range list .Values.clients .Values.mirrors .Values.webhooks }}
+{{- range list .Values.clients .Values.mirrors .Values.webhooks .Values.publishers }}
 {{- range $client, $settings := . }}
 {{- if not $settings.serviceAccount }}
 - name: {{ quote $client }}

@@ -45,11 +45,14 @@
 {{- end }}
 {{- $taken := list "ca" "operator" "gateway" "prometheus" }}
 {{- range until 7 }}{{ $taken = append $taken (printf "%s-%d" $name .) }}{{ end }}
-{{- range keys .Values.clients .Values.mirrors .Values.webhooks | sortAlpha }}
+{{- range keys .Values.clients .Values.mirrors .Values.webhooks (.Values.publishers | default dict) | sortAlpha }}
 {{- if has . $taken }}
-{{- fail (printf "the name %s is already in use: rename that client, mirror or webhook" .) }}
+{{- fail (printf "the name %s is already in use: rename that client, mirror, webhook or publisher" .) }}
 {{- end }}
 {{- $taken = append $taken . }}
+{{- end }}
+{{- range $publisher, $settings := .Values.publishers }}
+{{- include "ledgerline.checkPublisher" (list $ $publisher $settings) }}
 {{- end }}
 {{- $owners := dict }}
 {{- $ranks := dict "scoped" 0 "reader" 0 "writer" 1 "admin" 2 }}

@@ -1,18 +1,23 @@
-{{- range $kind, $feeds := dict "mirror" .Values.mirrors "webhook" .Values.webhooks }}
+{{- range $kind, $feeds := include "ledgerline.feeds" . | fromJson }}
 {{- range $name, $settings := $feeds }}
+{{- $hasBrokerFiles := or $settings.credentialsSecret $settings.brokerCaSecret }}
 ---
 {{ include "ledgerline.deployment" (list $ (print $kind "-" $name) $settings) }}
       containers:
         - name: {{ $kind }}
           {{- include "ledgerline.container" $ | nindent 10 }}
           args:
-            - {{ $kind }}
+            - {{ replace "publisher" "publish" $kind }}
             - run
-            {{- if eq $kind "webhook" }}
+            {{- if ne $kind "mirror" }}
             - {{ replace "-" "_" $name | quote }}
             - {{ print "--to=" $settings.to | quote }}
             - --from={{ $settings.from }}
+            {{- end }}
+            {{- if eq $kind "webhook" }}
             - --secret-file=/etc/ledgerline/webhook/secret
+            {{- else if eq $kind "publisher" }}
+            {{- include "ledgerline.brokerFlags" $settings | nindent 12 }}
             {{- end }}
             {{- if $settings.rewind }}
             - --rewind
@@ -34,11 +39,17 @@
             {{- if $settings.secret }}
             - { name: signing-secret, mountPath: /etc/ledgerline/webhook, readOnly: true }
             {{- end }}
+            {{- if $hasBrokerFiles }}
+            - { name: broker, mountPath: /etc/ledgerline/broker, readOnly: true }
+            {{- end }}
             {{- include "ledgerline.items" $settings.extraVolumeMounts | nindent 12 }}
       volumes:
         {{- include "ledgerline.clientVolumes" (list $ $name) | nindent 8 }}
         {{- with $settings.secret }}
         - { name: signing-secret, secret: { secretName: {{ quote . }}, items: [{ key: secret, path: secret }] } }
+        {{- end }}
+        {{- if $hasBrokerFiles }}
+        {{- include "ledgerline.brokerVolume" (list $ $settings) | nindent 8 }}
         {{- end }}
         {{- include "ledgerline.items" $settings.extraVolumes | nindent 8 }}
 {{- end }}

@@ -5,6 +5,7 @@
 {{- if get $enabled (toString $settings.podMonitor) }}
 {{- /* The alerts identify the kind of a target by the beginning of its job label, and the cluster by the whole label. */}}
 {{- $jobs := dict "ledgerline" (list "node") "feeds" (list "mirror" "webhook") }}
+{{- if .Values.publishers }}{{ $_ := set $jobs "feeds" (append $jobs.feeds "publisher") }}{{ end }}
 {{- if include "ledgerline.scrapesGateways" . }}{{ $_ := set $jobs "gateways" (list "gateway") }}{{ end }}
 {{- range $job, $components := $jobs }}
 ---

@@ -14,6 +14,7 @@ const feed = { databaseSecret: 'books', rewind: true };
 const feeds = {
   mirrors: { books: feed, plain: { databaseSecret: 'plain' } },
   webhooks: { orders: { ...feed, to: 'https://orders.example.com', from: 'now', secret: 'orders' } },
+  publishers: { events: { ...feed, to: 'nats://mq', stream: 'LEDGER', from: 'now' } },
 };
 
 const argsOf = (workload: Manifest): string[] => workload.spec.template.spec.containers[0].args;
@@ -59,7 +60,10 @@ describe('a restore with the chart', { skip: needs('Helm') }, () => {
     assert.equal(running({ restore }), 'mirror-books reconcile');
     assert.equal(running({ restore, gateway: { replicas: 0 } }), 'mirror-books reconcile');
     assert.equal(running({ restore: { ...restore, paused: false } }), '');
-    assert.equal(running({ restore: { ...restore, reconciled: true } }), 'gateway mirror-books mirror-plain webhook-orders');
+    assert.equal(
+      running({ restore: { ...restore, reconciled: true } }),
+      'gateway mirror-books mirror-plain publisher-events webhook-orders',
+    );
     assert.equal(running(drill), 'reconcile');
     assert.equal(running({ restore: { ...drill.restore, reconciled: true } }), 'gateway');
   });

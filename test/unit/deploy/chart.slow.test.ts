@@ -29,6 +29,7 @@ const MINIMAL = { image: { repository: 'ledgerline' }, archive: { url: 's3://acm
 const MOVED = yamlIn('docs/operating/kubernetes.md#move-from-the-manifests');
 const FULL = {
   ...yamlIn('docs/operating/kubernetes.md#install'),
+  ...yamlIn('docs/operating/kubernetes.md#publish-to-a-broker'),
   gateway: { hosts: ['pay.example.com', '192.0.2.1'], tokensSecret: 'tokens', args: ['--max-rate=100'] },
   monitoring: { podMonitor: true, rules: true, dashboard: true },
   config: {
@@ -99,7 +100,7 @@ describe('the rendered chart', { skip: needs('Helm') }, () => {
 
   test('refuses an unknown key in every section', () => {
     const sections = ['image', 'storage', 'archive', 'gateway', 'monitoring', 'tls', 'restore', 'rollout', 'jobs', 'networkPolicy'];
-    const maps = ['clients', 'mirrors', 'webhooks', 'config'];
+    const maps = ['clients', 'mirrors', 'webhooks', 'publishers', 'config'];
     const values = Object.fromEntries([
       ['rootTypo', 1],
       ...sections.map((name) => [name, { [`${name}Typo`]: 1 }]),
@@ -256,7 +257,7 @@ describe('the rendered chart', { skip: needs('Helm') }, () => {
     const levelsOf = (manifests: Manifest[]) =>
       manifests.filter(({ kind }) => kind === 'Deployment').map((one) => environmentOf(one).LEDGERLINE_STRICT_LEVEL);
     const byDefault = render({ ...FULL, strictLevel: undefined });
-    assert.deepEqual([byDefault, releases.full, releases.moved].map(levelsOf), [['2', '2', '2'], ['3', '3', '3'], ['0']]);
+    assert.deepEqual([byDefault, releases.full, releases.moved].map(levelsOf), [['2', '2', '2', '2'], ['3', '3', '3', '3'], ['0']]);
     assert.equal(environmentOf(find(releases.full, 'StatefulSet/ledger')).LEDGERLINE_HIDE_COMPACTED_TAGS, 'true');
     assert.equal(environmentOf(find(releases.moved, 'StatefulSet/ledgerline')).LEDGERLINE_HIDE_COMPACTED_TAGS, undefined);
   });
@@ -302,7 +303,7 @@ describe('the rendered chart', { skip: needs('Helm') }, () => {
     const requests = managed.filter(({ kind }) => kind === 'Certificate');
     assert.equal(
       requests.map(({ spec }) => `${spec.commonName}:${spec.subject.organizations[0].replace('ledgerline-', '')}`).join(' '),
-      'ledger-0:node ledger-1:node ledger-2:node operator:admin gateway:admin prometheus:reader shop:scoped books:reader orders:reader',
+      'ledger-0:node ledger-1:node ledger-2:node operator:admin gateway:admin prometheus:reader shop:scoped books:reader orders:reader events:reader',
     );
     const { dnsNames, ipAddresses } = find(managed, 'Certificate/ledger-gateway-tls').spec;
     const service = ['', '.payments', '.payments.svc', '.payments.svc.cluster.local'].map((suffix) => `ledger-gateway${suffix}`);
@@ -399,7 +400,12 @@ describe('the rendered chart', { skip: needs('Helm') }, () => {
 
   test('passes the replicas of every gateway and feed to its first hook', () => {
     const spec = releaseSpec.parse(JSON.parse(environmentOf(find(releases.full, 'Job/ledger-prepare')).LEDGERLINE_HELM_SPEC ?? ''));
-    assert.deepEqual(spec.deployments, { 'ledger-gateway': 2, 'ledger-mirror-books': 1, 'ledger-webhook-orders': 1 });
+    assert.deepEqual(spec.deployments, {
+      'ledger-gateway': 2,
+      'ledger-mirror-books': 1,
+      'ledger-publisher-events': 1,
+      'ledger-webhook-orders': 1,
+    });
   });
 
   test('takes over former Services and Secrets only once a restore is reconciled', () => {
