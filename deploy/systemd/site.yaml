@@ -62,6 +62,19 @@ webhooks:
     rewind: false
     # By default, the signing secret is generated as SITE/secrets/orders.secret.
     # secretFile: orders.secret
+# See docs/brokers.md. A publisher also takes `role` and `rewind`, as a webhook does.
+publishers:
+  events:
+    to: nats://mq1:4222,mq2:4222 # or kafka://a:9092,b:9092, or amqps://mq/VHOST
+    from: beginning # or now
+    databaseFile: books.url
+    stream: LEDGER # Kafka needs `topic` instead, and takes `keyTag`. RabbitMQ needs `exchange`
+    subject: ledgerline # only NATS and RabbitMQ
+    oversize: stop # or reference
+    allowPlaintext: false # true connects without TLS
+    # The bundles get copies of these files, which only the publisher's user can read.
+    # credentialsFile: events.json
+    # brokerCa: broker-ca.crt
 
 # See docs/operating/bundle-restore.md.
 # restore:

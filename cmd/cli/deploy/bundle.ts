@@ -45,6 +45,8 @@ export const manifestSchema = z.object({
   /** Absent on a machine without a node. `variables` are the credentials of the archive. */
   node: z.object({ url: z.string(), needsData: z.boolean(), variables: z.record(z.string(), z.string()) }).optional(),
   services: z.array(serviceSchema),
+  /** A service publishes to Kafka, whose client needs a newer Node.js than the rest. */
+  usesKafka: z.literal(true).optional(),
   /** The lines of the CA's issued.txt. Earlier releases write neither this field nor the next. */
   issued: z.array(z.string()).optional(),
   /** See `revocationIdOf`. */

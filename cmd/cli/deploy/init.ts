@@ -86,7 +86,7 @@ export async function runInit(args: ArgumentsOf<typeof INIT>, context: Context):
     ].join('\n'),
   );
   if (isRestoring(site) && !isPaused(site)) notes.push(NOT_PAUSED);
-  if (site.restore?.drill) notes.push('This is a drill: it marks nothing, and starts no mirror or webhook');
+  if (site.restore?.drill) notes.push('This is a drill: it marks nothing, and starts no mirror, webhook or publisher');
   for (const note of [...notes, ...(before.cluster === undefined || before.isDrill ? [] : notesOn(site, before.cluster))])
     render.note(note);
   return EXIT.ok;
@@ -144,6 +144,7 @@ async function writeBundle(out: string, { host, services, ...history }: Content,
     latestArchive: cluster.previousArchive,
     node: hasNode ? { url: urlOf(site), needsData: cluster.needsData, variables: credentials } : undefined,
     services: own.map(({ unit, user, files, readiness }) => ({ unit, user, files: Object.keys(files), readiness })),
+    usesKafka: own.some(({ usesKafka }) => usesKafka) || undefined,
     ...history,
   };
   if (existsSync(join(directory, MANIFEST))) await rm(join(directory, 'etc'), { recursive: true, force: true });

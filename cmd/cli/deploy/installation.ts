@@ -7,6 +7,7 @@ import { chmod, mkdir, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import * as z from 'zod';
 import { VERSION } from '../../../rpc/version.ts';
+import { checkRuntime } from '../../feeds/publish/broker-target.ts';
 import { CommandError } from '../../shared/exit.ts';
 import type { Problem } from '../../shared/status/node-problems.ts';
 import {
@@ -69,9 +70,10 @@ export class Installation {
     this.machine = machine;
   }
 
-  /** Reads the whole bundle, and changes nothing. */
+  /** Reads the whole bundle, and changes nothing. Throws if this Node.js cannot run its services. */
   static async open(directory: string, machine: Machine): Promise<Installation> {
     const manifest = await readJson(join(directory, MANIFEST), manifestSchema);
+    if (manifest.usesKafka) checkRuntime({ broker: 'kafka' });
     // The scripts reach the store before they install anything, and must test the new key, not the installed one.
     if (manifest.node !== undefined && manifest.services.some(({ files }) => files.includes(GOOGLE_KEY)))
       manifest.node.variables.GOOGLE_APPLICATION_CREDENTIALS = join(directory, GOOGLE_KEY);

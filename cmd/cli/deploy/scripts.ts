@@ -55,7 +55,7 @@ export async function runInstall(args: ArgumentsOf<typeof INSTALL>, context: Con
   // The files come before `can-stop`, because a cluster with expired certificates needs them to respond.
   await installation.writeFiles();
   if (node !== undefined) await updateNode(installation, { isServing });
-  // A scoped webhook cannot start during the pause.
+  // A scoped webhook or publisher cannot start during the pause.
   await endPause?.();
   // All stop before any starts, because a feed can take over the port of another.
   for (const unit of outdated.keys()) await installation.execute(['systemctl', 'stop', unit]);

@@ -13,13 +13,13 @@ const DAY_MS = 86_400_000;
 
 /** Returns the names of the new certificates, the date of the first expiry, and warnings for the operator. */
 export async function renewCertificates(site: Site, directory: string): Promise<{ issued: string[]; expires: string; notes: string[] }> {
-  const { hosts, gateway, clients, mirrors, webhooks, tls } = site;
+  const { hosts, gateway, clients, mirrors, webhooks, publishers, tls } = site;
   const wanted: Omit<CertificateRequest, 'days'>[] = [
     ...hosts.map(({ id }) => ({ name: id, role: 'node' as const })),
     { name: 'operator', role: 'admin' },
     ...(gateway ? [{ name: 'gateway', role: gateway.role, hosts: [...new Set([...gateway.hosts, ...machinesOf(site, gateway)])] }] : []),
     ...[...(gateway ? ['prometheus'] : []), ...Object.keys(mirrors)].map((name) => ({ name, role: 'reader' as const })),
-    ...Object.entries({ ...clients, ...webhooks }).map(([name, { role }]) => ({ name, role })),
+    ...Object.entries({ ...clients, ...webhooks, ...publishers }).map(([name, { role }]) => ({ name, role })),
   ];
   const reconciling = reconcileMachineOf(site);
   if (gateway && reconciling !== undefined)

@@ -48,6 +48,21 @@ const archiveUrl = line.transform((text, context) => {
 
 const generated = z.never('expected nothing, because deploy init sets it').optional();
 const feed = z.strictObject({ machines, databaseFile: line, args: z.array(line).default([]), rewind: z.boolean().default(false) });
+const sender = feed.extend({ to: line, from: z.enum(['now', 'beginning']), role: role.default('reader') });
+const webhook = sender.extend({
+  secretFile: line.optional(),
+});
+const publisher = sender.extend({
+  topic: line.optional(),
+  keyTag: line.optional(),
+  stream: line.optional(),
+  exchange: line.optional(),
+  subject: line.optional(),
+  oversize: z.enum(['stop', 'reference']).optional(),
+  allowPlaintext: z.boolean().default(false),
+  credentialsFile: line.optional(),
+  brokerCa: line.optional(),
+});
 /** `ledgerline-NAME` is a user name, which has at most 31 characters under systemd. */
 const feeds = <T extends z.ZodType>(value: T) =>
   z.record(z.string().regex(/^[a-z][a-z\d_]{0,19}$/), value, 'expected names of up to 20 characters of a-z, 0-9 and _').default({});
@@ -77,7 +92,8 @@ const schema = z.strictObject({
     .record(z.string().refine(isCertificateName), z.strictObject({ role }), 'expected names of letters, digits, . _ and -')
     .default({}),
   mirrors: feeds(feed),
-  webhooks: feeds(feed.extend({ to: line, from: z.enum(['now', 'beginning']), secretFile: line.optional(), role: role.default('reader') })),
+  webhooks: feeds(webhook),
+  publishers: feeds(publisher),
   tls: z.strictObject({ days: z.int().min(1).max(3_650).default(1_825) }).prefault({}),
   config: z
     .looseObject({
@@ -104,6 +120,11 @@ const schema = z.strictObject({
 
 export type Site = z.infer<typeof schema> & { readonly file: string };
 
+/** The order assigns the metrics ports, so a new kind of feed belongs at the end. */
+export function feedsOf({ mirrors, webhooks, publishers }: Site): [name: string, feed: z.infer<typeof feed>][] {
+  return Object.entries({ ...mirrors, ...webhooks, ...publishers });
+}
+
 export function siteError(message: string, hint = 'deploy/systemd/site.yaml in the package explains every key'): CommandError {
   return new CommandError(message, { exit: EXIT.usage, code: 'CONFIG', hint });
 }
@@ -129,16 +150,16 @@ export function parseSite(text: string, file: string): Site {
   }
   const { data, error } = schema.safeParse(document);
   if (error !== undefined) throw invalid(error.issues.flatMap((issue) => problemsOf(issue, { file, document })));
-  const { hosts, removed, clients, mirrors, webhooks } = data;
-  const names = [...hosts.map(({ id }) => id), ...removed, ...[clients, mirrors, webhooks].flatMap(Object.keys)];
+  const { hosts, removed, clients, mirrors, webhooks, publishers } = data;
+  const names = [...hosts.map(({ id }) => id), ...removed, ...[clients, mirrors, webhooks, publishers].flatMap(Object.keys)];
   if (data.restore?.paused) names.push(RECONCILE_GATEWAY);
   for (const list of [hosts.map(({ host }) => host), ['ca', 'archive', 'operator', 'gateway', 'prometheus', ...names]]) {
     const repeated = list.map((name) => name.toLowerCase()).find((name, at, all) => all.indexOf(name) !== at);
     if (repeated !== undefined)
       throw siteError(`${file}: the name ${repeated} is reserved or used twice`, 'give each node, client and feed its own name');
   }
-  // The feeds of a drill would write to the databases and receivers of production.
-  return { ...data, ...(data.restore?.drill && { mirrors: {}, webhooks: {} }), file };
+  // The feeds of a drill would write to the databases, receivers and brokers of production.
+  return { ...data, ...(data.restore?.drill && { mirrors: {}, webhooks: {}, publishers: {} }), file };
 }
 
 function problemsOf(issue: z.core.$ZodIssue, { file, document }: { readonly file: string; readonly document: unknown }): string[] {

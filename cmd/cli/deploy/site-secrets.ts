@@ -6,9 +6,10 @@ import { newSecret, readSecrets } from '../../feeds/webhook/secrets.ts';
 import { readTokenFile } from '../../gateway/token-file.ts';
 import { pathOf } from '../../shared/paths.ts';
 import { replaceFile } from './bundle.ts';
-import { readText, type Site, siteError } from './site-file.ts';
+import { feedsOf, readText, type Site, siteError } from './site-file.ts';
+import { loadBrokerFiles } from './site-publishers.ts';
 
-/** By name: `tokens.txt`, `FEED.database` and `WEBHOOK.secret`. */
+/** By name: `tokens.txt`, `FEED.database`, `WEBHOOK.secret`, and the files of the publishers. */
 export async function loadSecrets(site: Site, out: string): Promise<ReadonlyMap<string, string>> {
   const given = (path: string): string => pathOf(path, dirname(site.file));
   const kept = async (name: string, initial: string): Promise<string> => {
@@ -16,8 +17,8 @@ export async function loadSecrets(site: Site, out: string): Promise<ReadonlyMap<
     if (!existsSync(path)) await replaceFile(path, initial);
     return path;
   };
-  const texts = new Map<string, string>();
-  for (const [name, { databaseFile }] of Object.entries({ ...site.mirrors, ...site.webhooks })) {
+  const texts = await loadBrokerFiles(site);
+  for (const [name, { databaseFile }] of feedsOf(site)) {
     const url = (await readText(given(databaseFile))).trim();
     if (!/^postgres(?:ql)?:\/\/\S+$/.test(url))
       throw siteError(`${given(databaseFile)} must contain only a PostgreSQL URL`, 'write e.g. postgres://finance:PASSWORD@db/books');

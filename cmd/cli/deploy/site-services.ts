@@ -6,7 +6,8 @@ import { GENESIS_FILE } from '../../../log/identity/genesis-file.ts';
 import { shellLine } from '../../shared/shell.ts';
 import { ARCHIVE_KEY, BOOTSTRAP_RECORD, DATA, GOOGLE_KEY, NODE_CONFIG, NODE_UNIT, UNITS } from './bundle.ts';
 import type { SiteCredentials } from './site-credentials.ts';
-import { RECONCILE_GATEWAY, type Site } from './site-file.ts';
+import { feedsOf, RECONCILE_GATEWAY, type Site } from './site-file.ts';
+import { type FeedCommand, publishCommand } from './site-publishers.ts';
 import { type Cluster, isPaused } from './site-state.ts';
 
 type Texts = Readonly<Record<string, string>>;
@@ -20,6 +21,7 @@ export interface Service {
   readonly readiness?: string;
   /** It runs before a restore is reconciled. */
   readonly runsInRestore?: boolean;
+  readonly usesKafka?: boolean;
   /** The Prometheus job, and the port of the metrics. */
   readonly scrape?: { readonly job: string; readonly port: number };
 }
@@ -172,27 +174,36 @@ function reconcileGateway(inputs: Inputs): Service[] {
 
 function feeds(inputs: Inputs): Service[] {
   const { site, secret } = inputs;
-  return Object.entries({ ...site.mirrors, ...site.webhooks }).flatMap(([name, feed], at) => {
+  return feedsOf(site).flatMap(([name, feed], at) => {
     const [directory, port] = [`/etc/ledgerline-feed/${name}`, FIRST_FEED_PORT + at];
-    const webhook = site.webhooks[name];
-    const command = webhook
-      ? ['webhook', 'run', name, '--to', webhook.to, '--from', webhook.from, '--secret-file', `${directory}/${name}.secret`]
-      : ['mirror', 'run'];
+    const { command, secrets, broker } = feedCommand(site, { name, directory });
     if (feed.rewind) command.push('--rewind');
     // The lost rows of a mirror show what to resubmit.
-    const runsInRestore = isPaused(site) && webhook === undefined && feed.rewind;
+    const runsInRestore = isPaused(site) && Object.hasOwn(site.mirrors, name) && feed.rewind;
     const files = {
       ...unitFiles(inputs, ['ledgerline-feed@.service']),
       [`${directory}/environment`]: clientEnvironment(site, {
         FEED: shellLine([...command, '--listen', `0.0.0.0:${port}`, ...feed.args]),
         LEDGERLINE_DATABASE: secret(`${name}.database`),
       }),
-      ...keyFiles(inputs, { directory, name }, webhook ? [`${name}.secret`] : []),
+      ...keyFiles(inputs, { directory, name }, secrets),
     };
     const service = { unit: `ledgerline-feed@${name}.service`, user: `ledgerline-${name}`, files, scrape: { job: 'feeds', port } };
     const readiness = `http://${localAddress(feed.args, port)}/readyz`;
-    return machinesOf(site, feed).map((machine) => ({ machine, readiness, runsInRestore, ...service }));
+    return machinesOf(site, feed).map((machine) => ({ machine, readiness, runsInRestore, usesKafka: broker === 'kafka', ...service }));
   });
+}
+
+function feedCommand(
+  { webhooks, publishers }: Site,
+  { name, directory }: { readonly name: string; readonly directory: string },
+): FeedCommand {
+  const publisher = Object.hasOwn(publishers, name) ? publishers[name] : undefined;
+  const webhook = Object.hasOwn(webhooks, name) ? webhooks[name] : undefined;
+  if (publisher !== undefined) return publishCommand(publisher, { name, directory });
+  if (webhook === undefined) return { command: ['mirror', 'run'], secrets: [] };
+  const flags = ['--to', webhook.to, '--from', webhook.from, '--secret-file', `${directory}/${name}.secret`];
+  return { command: ['webhook', 'run', name, ...flags], secrets: [`${name}.secret`] };
 }
 
 /** The address at which a service's own machine reaches it. `args` can override the port. */

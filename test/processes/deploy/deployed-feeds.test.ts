@@ -1,15 +1,19 @@
 // Starts the mirror and the webhook as the Compose file and the systemd unit do, after the commands of
-// deploy/README.md or of a manual installation. Only the addresses and the root of the paths are replaced.
+// deploy/README.md or of a manual installation. It starts a publisher as a bundle and the chart do.
+// Only the addresses and the root of the paths are replaced.
 import assert from 'node:assert/strict';
 import { X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
-import { cpSync, readFileSync } from 'node:fs';
+import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { after, before, describe, type TestContext, test } from 'node:test';
+import { issue } from '../../../cmd/shared/authority.ts';
 import { type DevCluster, freePorts } from '../../../cmd/testkit/dev-cluster.ts';
+import { USERNAME } from '../../support/brokers/broker.ts';
+import { startNats } from '../../support/brokers/nats.ts';
 import {
   commandsUnder,
   MANUAL_INSTALLATION,
@@ -24,6 +28,8 @@ import { OperatorShell } from '../../support/operator-shell.ts';
 import { TestPostgres } from '../../support/postgres.ts';
 import { needs } from '../../support/prerequisites.ts';
 import { Cleanups, exitOf, startCluster, startCommand, temporaryDirectory, until, variablesFor } from '../../support/processes.ts';
+import { testSite } from '../../support/site.ts';
+import { environmentOf, find, render } from '../../unit/deploy/chart-rendering.ts';
 
 const { services } = readCompose();
 
@@ -66,7 +72,13 @@ describe('a deployed feed', { skip: needs('PostgreSQL') }, () => {
   /** Makes a payment once the feed is live, and waits until it has arrived. */
   async function checkFeed(context: TestContext, feed: { root: string; args: readonly string[]; variables: Variables }, arrived: Arrived) {
     const [port] = await freePorts(1);
-    const args = feed.args.map((word) => under(feed.root, word).replace(/^[\d.]+:7602$/, `${port}`));
+    const args = feed.args.map((word) =>
+      word
+        .split('=')
+        .map((part) => under(feed.root, part))
+        .join('=')
+        .replace(/(?<=^|=)[\d.]+:7602$/, `${port}`),
+    );
     const { host, user, database } = postgres.address;
     assert.match(`${feed.variables.LEDGERLINE_URL} ${feed.variables.LEDGERLINE_DATABASE}`, /^ledgerline:\/\/\S+ postgres:\/\//);
     const addresses = { LEDGERLINE_URL: cluster.url, LEDGERLINE_DATABASE: `postgres://${user}@/${database}?host=${host}` };
@@ -111,5 +123,49 @@ describe('a deployed feed', { skip: needs('PostgreSQL') }, () => {
     const shell = await OperatorShell.open(context, { url: '', cwd: root, programs: systemdPrograms(root) });
     for (const command of commandsUnder('Feeds with systemd', MANUAL_INSTALLATION)) await shell.run(under(root, command));
     await checkFeed(context, { root, ...readUnit(root, 'ledgerline-feed@.service', 'books') }, isMirrored());
+  });
+
+  /** A broker that needs TLS and a password, and the settings that site.yaml and the chart share. */
+  async function protectedStream(context: TestContext) {
+    const password = 'pa$$ "word"';
+    const nats = await startNats(context, { hasTls: true, password });
+    const stream = await nats.create('LEDGER');
+    return {
+      settings: { to: nats.url, stream: 'LEDGER', subject: 'LEDGER', from: 'beginning' },
+      credentials: JSON.stringify({ username: USERNAME, password }),
+      ca: nats.accessFlags[nats.accessFlags.indexOf('--broker-ca') + 1] ?? '',
+      arrived: async (key: string) => (await stream.read()).some(({ body }) => body.includes(key)),
+    };
+  }
+
+  test('of a bundle publishes a payment', { skip: needs('NATS') }, async (context) => {
+    const [{ settings, credentials, ca, arrived }, { path, init }] = await Promise.all([protectedStream(context), testSite(context)]);
+    cpSync(join(directory, 'certs'), path('site/certs'), { recursive: true });
+    writeFileSync(path('events.json'), credentials);
+    const events = { ...settings, databaseFile: 'books.url', credentialsFile: 'events.json', brokerCa: ca };
+    await init({ hosts: ['n1'], archive: { enabled: false }, publishers: { events } });
+    const root = path('site/n1');
+    // `readUnit` reads neither the comment nor the quotes of a bundle's file.
+    const file = join(root, 'etc/ledgerline-feed/events/environment');
+    writeFileSync(file, readFileSync(file, 'utf8').replace(/^#.*\n|"/g, ''));
+    await checkFeed(context, { root, ...readUnit(root, 'ledgerline-feed@.service', 'events') }, arrived);
+  });
+
+  test('of the chart publishes a payment', { skip: needs('NATS', 'Helm') }, async (context) => {
+    const [{ settings, credentials, ca, arrived }, root] = await Promise.all([protectedStream(context), temporaryDirectory(context)]);
+    const publishers = { 'from-chart': { ...settings, databaseSecret: 'books', credentialsSecret: 'events', brokerCaSecret: 'nats-ca' } };
+    const manifests = render({ image: { repository: 'ledgerline' }, archive: { enabled: false }, publishers });
+    const deployment = find(manifests, 'Deployment/ledger-publisher-from-chart');
+    const [{ args, volumeMounts }] = deployment.spec.template.spec.containers;
+    const mount = join(root, volumeMounts.at(-1).mountPath);
+    mkdirSync(mount, { recursive: true });
+    writeFileSync(join(mount, 'credentials'), credentials);
+    cpSync(ca, join(mount, 'ca.crt'));
+    const certs = join(root, 'etc/ledgerline/certs');
+    cpSync(join(directory, 'certs'), certs, { recursive: true });
+    await issue(certs, { name: 'from-chart', role: 'reader', days: 1 }, { isNew: true });
+    for (const type of ['crt', 'key']) cpSync(join(certs, `from-chart.${type}`), join(certs, `tls.${type}`));
+    const variables = { ...environmentOf(deployment), LEDGERLINE_DATABASE: 'postgres://db/books' };
+    await checkFeed(context, { root, args, variables }, arrived);
   });
 });

@@ -44,6 +44,7 @@ test('the product accepts every configuration and command line of the example', 
     ['edge', 'gateway', 'ledgerline-gateway/environment'],
     ['n1', 'feed@', 'ledgerline-feed/books/environment'],
     ['n1', 'feed@', 'ledgerline-feed/orders/environment'],
+    ['n1', 'feed@', 'ledgerline-feed/events/environment'],
     ['10.0.0.3', 'verify', 'ledgerline/verify'],
   ] as const) {
     const etc = path('site', machine, 'etc');
@@ -69,7 +70,7 @@ test('Prometheus accepts the scrape file, which has every service', { skip: need
     [
       'ledgerline n1:7601,n2.example.com:7601,10.0.0.3:7601',
       'gateways n1:7400,edge:7400',
-      'feeds n1:7602,n2.example.com:7602,n1:7603,n2.example.com:7603',
+      'feeds n1:7602,n2.example.com:7602,n1:7603,n2.example.com:7603,n1:7604,n2.example.com:7604',
     ],
   );
 });

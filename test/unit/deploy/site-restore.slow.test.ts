@@ -9,11 +9,13 @@ import { TestMachine, testSite } from '../../support/site.ts';
 
 const [NODE, GATEWAY, RECONCILE] = ['ledgerline.service', 'ledgerline-gateway.service', 'ledgerline-reconcile.service'];
 const [MIRROR, WEBHOOK] = ['ledgerline-feed@books.service', 'ledgerline-feed@orders.service'];
+const PUBLISHER = 'ledgerline-feed@events.service';
 const FEED = { databaseFile: 'books.url', rewind: true };
 const SERVICES = {
   gateway: {},
   mirrors: { books: FEED },
   webhooks: { orders: { ...FEED, to: 'https://orders.example.com', from: 'now' } },
+  publishers: { events: { ...FEED, to: 'nats://mq', stream: 'LEDGER', from: 'now' } },
 };
 
 async function setUp(t: TestContext, more: object = {}) {
@@ -60,7 +62,8 @@ test('a pause runs the mirror and its own gateway, and ends once, before the oth
   assert.deepEqual([...machine.active], [NODE, MIRROR]);
   machine.cluster.isOk = true;
   machine.calls.length = 0;
-  assert.deepEqual([await install(), await install()], [['resume', GATEWAY, WEBHOOK], []]);
+  assert.deepEqual([await install(), await install()], [['resume', GATEWAY, WEBHOOK, PUBLISHER], []]);
+  assert.match(read('root/etc/ledgerline-feed/events/environment'), /--rewind/);
   assert.match(read('root/etc/ledgerline-feed/orders/environment'), /--rewind/);
   assert.equal(existsSync(path('root/etc/ledgerline-gateway/gateway.reconcile.key')), false);
   const revoked = [...((await crlIn(path('root/etc/ledgerline/crl.pem')))?.entries().keys() ?? [])];

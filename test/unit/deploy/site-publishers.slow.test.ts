@@ -1,0 +1,109 @@
+// The publishers of a site: what `deploy init` refuses, and what a simulated machine installs and removes.
+import assert from 'node:assert/strict';
+import { X509Certificate } from 'node:crypto';
+import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { type TestContext, test } from 'node:test';
+import { runInstall } from '../../../cmd/cli/deploy/scripts.ts';
+import { ensureCertificates } from '../../../cmd/shared/authority.ts';
+import { yamlIn } from '../../support/page.ts';
+import { TestMachine, testSite } from '../../support/site.ts';
+
+const NATS = yamlIn('docs/operating/first-install.md#gateways-and-feeds', 1).publishers.events;
+const FEED = { from: 'now', databaseFile: 'books.url' };
+const KAFKA = { ...FEED, to: 'kafka://mq:9092', topic: 'ledger' };
+const RABBITMQ = { ...FEED, to: 'amqp://mq/pay', exchange: 'ledger' };
+const WEBHOOK = { ...FEED, to: 'https://orders.example.com' };
+const FILES = { credentialsFile: 'events.json', brokerCa: 'broker/ca.crt' };
+const [UNIT, DIRECTORY] = ['ledgerline-feed@events.service', '/etc/ledgerline-feed/events'];
+
+async function setUp(t: TestContext) {
+  const { path, init } = await testSite(t);
+  await ensureCertificates(path('broker'), { nodes: [], days: 1 });
+  writeFileSync(path('events.json'), '{ "username": "pay", "password": "hunter2" }');
+  const machine = new TestMachine(path('root'));
+  const context = { env: {}, signal: t.signal, isTerminal: false, async sleep() {}, streams: { out() {}, err() {} } };
+  const read = (name: string) => readFileSync(path(name), 'utf8');
+  return {
+    ...{ path, machine, read },
+    change: (keys: object, exit = 0) => init({ hosts: ['n1'], archive: { enabled: false }, ...keys }, exit),
+    install: () => runInstall({ bundle: path('site/n1') }, context, machine).then(() => machine.calls.splice(0)),
+    commandOf: (name: string) => /^FEED="(.*)"$/m.exec(read(`site/n1/etc/ledgerline-feed/${name}/environment`))?.[1],
+  };
+}
+
+test('a publisher gets a flag for each key, its role, and a port after those of the other feeds', async (t) => {
+  const { read, change, commandOf } = await setUp(t);
+  const events = { ...KAFKA, ...FILES, keyTag: 'shop', oversize: 'reference', role: 'scoped', rewind: true, args: ['--declined'] };
+  const rabbit = { ...RABBITMQ, subject: 'pay', allowPlaintext: true };
+  // `constructor` is also a property of every object.
+  await change({ publishers: { events, rabbit }, webhooks: { constructor: WEBHOOK } });
+  assert.deepEqual(['events', 'rabbit'].map(commandOf), [
+    'publish run events --to=kafka://mq:9092 --from=now --topic=ledger --key-tag=shop --oversize=reference ' +
+      `--credentials-file=${DIRECTORY}/events.credentials --broker-ca=${DIRECTORY}/events.broker-ca ` +
+      '--rewind --listen 0.0.0.0:7603 --declined',
+    'publish run rabbit --to=amqp://mq/pay --from=now --exchange=ledger --subject=pay --allow-plaintext --listen 0.0.0.0:7604',
+  ]);
+  assert.match(commandOf('constructor') ?? '', /^webhook run .* 0.0.0.0:7602$/);
+  const roleOf = (name: string) => /O=(.*)/.exec(new X509Certificate(read(`site/certs/${name}.crt`)).subject)?.[1];
+  assert.deepEqual(['events', 'rabbit'].map(roleOf), ['ledgerline-scoped', 'ledgerline-reader']);
+});
+
+test('an invalid publisher is refused by its key, before anything is written and without its password', async (t) => {
+  const { path, change } = await setUp(t);
+  writeFileSync(path('broken.json'), '{ "username": "pay", "password": hunter2 }');
+  for (const [events, message] of [
+    [{ ...KAFKA, topic: undefined }, /publishers.events: .*`topic`/s],
+    [{ ...NATS, keyTag: 'shop' }, /publishers.events: .*`keyTag`/s],
+    [{ ...NATS, to: 'nats://pay:hunter2@mq' }, /publishers.events: .*`credentialsFile`/s],
+    [RABBITMQ, /publishers.events: .*`allowPlaintext`/s],
+    [{ ...NATS, credentialsFile: 'broken.json' }, /publishers.events: .*broken.json/],
+    [{ ...NATS, credentialsFile: 'missing.json' }, /publishers.events: cannot read the file of `credentialsFile`/],
+    [{ ...NATS, brokerCa: 'events.json' }, /events.json has no PEM certificate/],
+    [{ ...NATS, databaseFile: 'events.json' }, /only a PostgreSQL URL/],
+    [{ ...NATS, steam: 'LEDGER' }, /steam: unknown key/],
+  ] as const) {
+    const output = await change({ publishers: { events } }, 2);
+    assert.match(output, message);
+    assert.doesNotMatch(output, /hunter2/);
+  }
+  for (const other of [{ webhooks: { events: WEBHOOK } }, { mirrors: { events: { databaseFile: 'books.url' } } }])
+    assert.match(await change({ ...other, publishers: { events: NATS } }, 2), /events is reserved or used twice/);
+  assert.equal(existsSync(path('site')), false);
+});
+
+test("a publisher's files are private, restart it when they change, and are removed with it", async (t) => {
+  const { path, machine, read, change, install } = await setUp(t);
+  const site = { publishers: { events: { ...NATS, ...FILES } } };
+  await change(site);
+  await install();
+  for (const [name, source] of Object.entries({ credentials: FILES.credentialsFile, 'broker-ca': FILES.brokerCa })) {
+    const copies = ['site/n1', 'root'].map((root) => `${root}${DIRECTORY}/events.${name}`);
+    assert.deepEqual(copies.map(read), [read(source), read(source)]);
+    assert.deepEqual(
+      copies.map((copy) => statSync(path(copy)).mode & 0o777),
+      [0o600, 0o400],
+    );
+  }
+  writeFileSync(path('events.json'), '{ "token": "another" }');
+  await change(site);
+  assert.deepEqual(await install(), [UNIT]);
+  assert.match(await change({}), /nor revoked: events/);
+  await install();
+  assert.deepEqual([machine.active.has(UNIT), readdirSync(path('root', DIRECTORY))], [false, []]);
+});
+
+test('a machine with an older Node.js refuses a Kafka publisher before it changes anything', async (t) => {
+  const { path, machine, change, install } = await setUp(t);
+  const setVersion = (value: string) => void Object.defineProperty(process.versions, 'node', { value });
+  const { node } = process.versions;
+  t.after(() => setVersion(node));
+  setVersion('20.19.0');
+  await change({ publishers: { events: KAFKA } });
+  await assert.rejects(install(), /Kafka does not support Node.js 20.19.0/);
+  assert.deepEqual([machine.calls, existsSync(path('root'))], [[], false]);
+  await change({ publishers: { events: { ...KAFKA, machines: ['edge'] } } });
+  assert.deepEqual(await install(), ['ledgerline.service']);
+  setVersion('24.6.0');
+  await change({ publishers: { events: KAFKA } });
+  assert.deepEqual(await install(), [UNIT]);
+});
