@@ -29,12 +29,12 @@ type RunArguments = DeliveryArguments & { readonly [Flag in Filter]?: readonly s
 
 interface DeliveryRun {
   readonly kind: DeliveryKind;
+  readonly options: DeliveryOptions;
   /** It is called again after the feed has reconnected. */
   readonly start: (delivery: Delivery, options: DeliveryOptions, log: Logger) => Promise<Feed>;
 }
 
-export async function runDelivery({ kind, start }: DeliveryRun, args: RunArguments, context: Context): Promise<ExitCode> {
-  const options = parseOptions(kind, args);
+export async function runDelivery({ kind, options, start }: DeliveryRun, args: RunArguments, context: Context): Promise<ExitCode> {
   const isStrict = (context.strictLevel ?? 0) >= 2;
   await runFeed({ name: prefixOf({ kind, name: args.name }), listen: parseFeedListen(args.listen), signal: context.signal }, (follow) =>
     withDelivery(kind, args, context, async (connected) => {
@@ -80,7 +80,8 @@ function deliveryClient(client: TailClient): DeliveryClient {
   };
 }
 
-function parseOptions(
+/** Throws a usage error. */
+export function parseSelection(
   { command }: DeliveryKind,
   { name, from, rewind, type, account, accountPrefix, tag, caller, partition, declined }: RunArguments,
 ): DeliveryOptions {

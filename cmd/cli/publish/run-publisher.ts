@@ -5,10 +5,11 @@ import { checkRuntime, parseTarget } from '../../feeds/publish/broker-target.ts'
 import { startPublisher } from '../../feeds/publish/publisher.ts';
 import { type ExitCode, usageError } from '../../shared/exit.ts';
 import type { Context } from '../common/context.ts';
-import { runDelivery } from '../delivery/run-delivery.ts';
+import { parseSelection, runDelivery } from '../delivery/run-delivery.ts';
 import type { RunArguments } from './publish-commands.ts';
 
 export async function runPublisher(args: RunArguments, context: Context): Promise<ExitCode> {
+  const selected = parseSelection(PUBLISHER, args);
   const { oversize, credentialsFile, brokerCa: caFile } = args;
   if (oversize !== 'stop' && oversize !== 'reference')
     throw usageError(`--oversize '${oversize}' is neither stop nor reference`, 'omit it to stop at an event that is too large');
@@ -16,7 +17,7 @@ export async function runPublisher(args: RunArguments, context: Context): Promis
   checkRuntime(settings.target);
   await readSecurity(settings);
   return runDelivery(
-    { kind: PUBLISHER, start: (publisher, options, log) => startPublisher(publisher, { ...settings, options }, log) },
+    { kind: PUBLISHER, options: selected, start: (publisher, options, log) => startPublisher(publisher, { ...settings, options }, log) },
     args,
     context,
   );

@@ -6,18 +6,23 @@ import { startWebhook } from '../../feeds/webhook/webhook.ts';
 import type { ExitCode } from '../../shared/exit.ts';
 import { parseInteger } from '../common/client-settings.ts';
 import type { Context } from '../common/context.ts';
-import { runDelivery } from '../delivery/run-delivery.ts';
+import { parseSelection, runDelivery } from '../delivery/run-delivery.ts';
 import type { RunArguments } from './webhook-commands.ts';
 
 /** Each request in flight has its own connection. */
 const CONCURRENCY_MAX = 1_000;
 
 export async function runWebhook(args: RunArguments, context: Context): Promise<ExitCode> {
+  const selected = parseSelection(WEBHOOK, args);
   const concurrency = parseInteger(args.concurrency, { name: '--concurrency', min: 1, max: CONCURRENCY_MAX });
   const url = parseDestination(args.to, args);
   const keys = await readSecrets(args.secretFile);
   return runDelivery(
-    { kind: WEBHOOK, start: (webhook, options, log) => startWebhook(webhook, { url, keys, options: { ...options, concurrency } }, log) },
+    {
+      kind: WEBHOOK,
+      options: selected,
+      start: (webhook, options, log) => startWebhook(webhook, { url, keys, options: { ...options, concurrency } }, log),
+    },
     args,
     context,
   );
