@@ -37,6 +37,20 @@ test('a directory is a backup, or restored from one, only once its marker is wri
   assert.deepEqual((await originOf(disk)).restoredFrom, { digest: DIGEST, isComplete: true });
 });
 
+test('only the marker of a paused restore has version 2, which earlier releases refuse', async () => {
+  const disk = await emptyDirectory();
+  for (const [restoredFrom, version] of [
+    [{ digest: DIGEST, isComplete: true, isPaused: true }, 2],
+    [{ digest: DIGEST, isComplete: true }, 1],
+  ] as const) {
+    await writeRestoredFrom(disk, ROOT, restoredFrom);
+    const [firstLine] = Buffer.from(disk.file(`${ROOT}/${RESTORED_FROM_FILE}`).durable())
+      .toString()
+      .split('\n');
+    assert.deepEqual([firstLine, (await originOf(disk)).restoredFrom], [`ledgerline restored-from ${version}`, restoredFrom]);
+  }
+});
+
 test('a marker is written although a crash left its temporary file behind', async () => {
   const disk = await emptyDirectory();
   disk.plant(`${ROOT}/${BACKUP_OF_FILE}${TEMPORARY_SUFFIX}`, Uint8Array.of(1));

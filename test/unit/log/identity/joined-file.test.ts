@@ -5,7 +5,9 @@ import { createHash } from 'node:crypto';
 import { test } from 'node:test';
 import type { MembershipAt } from '../../../../consensus/ports/members-view.ts';
 import type { NodeId } from '../../../../consensus/vocabulary/types.ts';
+import { RESTORED_FROM_FILE, writeRestoredFrom } from '../../../../log/identity/backup-markers-file.ts';
 import { JOINED_FILE } from '../../../../log/identity/joined-file.ts';
+import { scrubMetadata } from '../../../../log/identity/metadata-scrub.ts';
 import { damage, NODE, openData, ROOT, rejectsWith } from '../../../support/log-fixture.ts';
 import { MemoryDisk } from '../../../support/memory-disk.ts';
 import { powerCuts } from '../../../support/power-cuts.ts';
@@ -89,5 +91,22 @@ test('the file is rejected if its text is invalid, despite a matching digest', a
     const copy = disk.clone();
     damage(copy, FILE, () => Buffer.from(`ledgerline joined 1 ${digest}\n${text}`, 'latin1'));
     await rejectsWith(openData(copy), 'CORRUPT');
+  }
+});
+
+test('a scrub rewrites a corrupt joined file and a corrupt marker of a restore', async () => {
+  const disk = new MemoryDisk();
+  const data = await openData(disk);
+  const [joined, restoredFrom] = [joinedAt(5), { digest: 'd'.repeat(64), isComplete: true }];
+  await data.saveJoined(joined);
+  await writeRestoredFrom(disk, ROOT, restoredFrom);
+  const { identity, format, genesisText } = data;
+  const metadata = { identity, format, genesisText, joined, restoredFrom, archives: { source: undefined, own: [] } };
+  for (const path of [FILE, `${ROOT}/${RESTORED_FROM_FILE}`]) {
+    const before = disk.file(path).cache.slice();
+    damage(disk, path, (bytes) => bytes.slice(0, -1));
+    const repaired: string[] = [];
+    await scrubMetadata(disk, ROOT, metadata, (file) => void repaired.push(file));
+    assert.deepEqual([repaired, disk.file(path).cache], [[path], before]);
   }
 });

@@ -183,6 +183,22 @@ test('more than 16 MiB of corrupt blocks in a row are fetched as a whole run', a
   );
 });
 
+test('a deleted run is replaced without an attempt in place, so its records are fetched once', async (t) => {
+  const { disk, index, source } = await corrupted(t, [3]);
+  await detect(firstRun(index));
+  disk.plant(RUN, undefined);
+  firstRun(index).handleDeleted();
+  let rows = 0;
+  await fetchAll(index, async (range) => {
+    const page = defined(await source(range), 'a page');
+    rows += keyCountOf(page.rows);
+    return page;
+  });
+  assert.equal(rows, keyCountOf(rowsIn(span(0, 400))));
+  await index.close();
+  await checkComplete(await opened(t, disk, TIERS), 400);
+});
+
 test('a corrupt block is fatal for a reader without the index, such as an offline tool', async (t) => {
   const { file, info } = firstRun((await corrupted(t, [0])).index);
   const run = await Run.open(file.location, info);

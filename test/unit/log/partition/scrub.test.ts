@@ -17,6 +17,7 @@ import {
   PARTITION,
   ROOT,
   readAll,
+  rejectsWith,
   reopen,
 } from '../../../support/log-fixture.ts';
 import { MemoryDisk } from '../../../support/memory-disk.ts';
@@ -196,4 +197,47 @@ test('each local repair is reported once', async () => {
     assert.deepEqual(repaired.splice(0), [path]);
   }
   await assertRepairs(disk, log);
+});
+
+test('a full disk postpones the repair of a small file to the next pass', async () => {
+  const { disk, log } = await filled();
+  const path = `${ROOT}/identity`;
+  const before = disk.file(path).cache.slice();
+  rot(disk, path, 40);
+  const rotten = disk.file(path).cache.slice();
+  disk.failNextWrite = 'ENOSPC';
+  await log.verify({ from: 1, bytesMax: 2 ** 20 });
+  assert.deepEqual([disk.failNextWrite, disk.file(path).cache], [false, rotten]);
+  await scrub(log);
+  assert.deepEqual(disk.file(path).cache, before);
+});
+
+test('any other write error in the repair of a small file fails the scrub', async () => {
+  const { disk, log } = await filled();
+  rot(disk, `${ROOT}/identity`, 40);
+  disk.failNextWrite = 'EIO';
+  const error = await rejectsWith(scrub(log), 'IO');
+  assert.match(error.message, /cannot scrub the data directory.*EIO/);
+});
+
+test('a read error of the active segment that is no bad sector fails the scrub, and is not taken for damage', async () => {
+  const { disk, log } = await filled();
+  // After the first step, the pass reads only the active segment.
+  assert.equal((await log.verify({ from: 1, bytesMax: 1 })).next, 1);
+  disk.failNextRead = 'EACCES';
+  const error = await rejectsWith(scrub(log), 'IO');
+  assert.match(error.message, /cannot read the log.*EACCES/);
+  assert.deepEqual([error.file, log.damage], [FIRST_SEGMENT, []]);
+});
+
+test('an active segment with valid writes of another history fails the scrub', async () => {
+  const { disk, log } = await filled();
+  const otherDisk = new MemoryDisk();
+  const other = await openLog(otherDisk);
+  await other.saveHardState({ term: 2, votedFor: NODE });
+  for (const entry of [...ENTRIES.slice(0, 2), ...entriesAfter(ENTRIES[1], { term: 2, sizes: [40] })]) await other.append([entry]);
+  disk.file(FIRST_SEGMENT).cache.set(otherDisk.file(FIRST_SEGMENT).cache);
+  const error = await rejectsWith(scrub(log), 'CORRUPT');
+  assert.match(error.message, /belong to another history/);
+  assert.equal(error.file, FIRST_SEGMENT);
 });
