@@ -30,7 +30,7 @@ export type { Batch, BatchContext } from './derive/consume/batch-queue.ts';
 export { CONSUMER_KIND, type ConsumerKind, type ConsumerPlan, consumerPlanOf } from './derive/consume/consumer-plan.ts';
 export { ConsumerRecords, isOffsetOnly, offsetOf } from './derive/consume/consumer-records.ts';
 export { measureLag } from './derive/lag.ts';
-export { leaseRecordKey, SDK_SPACE, withLease } from './derive/lease.ts';
+export { leaseIdOf, leaseRecordKey, SDK_SPACE, withLease } from './derive/lease.ts';
 export { StateReporter } from './derive/state-reporter.ts';
 export { StoreTimeouts } from './derive/store-timeouts.ts';
 export { ConditionVariable } from './derive/view/condition-variable.ts';

@@ -80,7 +80,7 @@ export const FEED_EVENTS: EventMeanings = {
   'mirror-publication': ['warn', 'A rewind affects a publication of the mirror. Check its subscribers.'],
   'mirror-unpublished': [
     'warn',
-    'A publication may cover only another mirror of this ledger. After a rebuild, move it as the message says.',
+    'A publication may cover only another mirror of this ledger. After a rebuild, move it as the message states.',
   ],
   'webhook-rewound': [
     'warn',
@@ -96,6 +96,7 @@ export const FEED_EVENTS: EventMeanings = {
   'publisher-without-checkpoint': ['warn', 'As `webhook-without-checkpoint`.'],
   'publisher-resumed': ['info', 'The NATS stream already has the events up to `offset`, so they are not sent again.'],
   'publisher-oversize': ['warn', 'The broker refused the event at `offset` as too large, and has received a reference instead.'],
+  'publisher-topic-unchecked': ['warn', 'The publisher cannot read the settings of the Kafka topic. Check that it is not compacted.'],
   'publisher-stream-truncated': [
     'error',
     'The NATS stream has lost the acknowledged messages from `sequence` on. Replay them with `ledgerline publish move`.',

@@ -1,4 +1,4 @@
-// What the benchmarks of webhooks and publishers share: a backlog of transfers, and the rate at which a webhook sends it.
+// What the benchmarks of webhooks and publishers share: a backlog of transfers, and the rate of a webhook.
 import { spawn } from 'node:child_process';
 import { createHmac, randomBytes } from 'node:crypto';
 import { once } from 'node:events';

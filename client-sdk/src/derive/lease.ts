@@ -25,6 +25,11 @@ export function leaseRecordKey(name: string): string {
   return `turn/${name}`;
 }
 
+/** The part of a lease's record that its renewals keep. */
+export function leaseIdOf(record: string): string {
+  return record.split(' ')[0] ?? record;
+}
+
 export interface LeaseOptions {
   readonly store: Store<unknown>;
   /** Instances with the same name compete for one lease. */

@@ -3,7 +3,7 @@
 // it describes the holder only while its copy of the lease is current.
 import { hostname } from 'node:os';
 import type { Records } from '@ledgerline/client';
-import { leaseRecordKey } from '@ledgerline/client/internal';
+import { leaseIdOf, leaseRecordKey } from '@ledgerline/client/internal';
 
 const ACTIVITY_VERSION = 1;
 
@@ -34,10 +34,16 @@ interface StoredActivity {
   readonly failures: readonly FailedEvent[];
 }
 
-/** The failing events of this instance. */
+/** The lease and the failing events of this instance. */
 export class Activity {
   /** The consumer has a new signal whenever it restarts a partition, which makes the earlier failures obsolete. */
   readonly #partitions = new Map<number, { readonly signal: AbortSignal; readonly failures: Map<number, FailedEvent> }>();
+  #leaseId: string | undefined;
+
+  /** Whether the record of the lease is the one that this instance has acquired last. */
+  isOwnLease(record: string | undefined): boolean {
+    return record !== undefined && leaseIdOf(record) === this.#leaseId;
+  }
 
   /** The failures of a partition by offset, which the handler with this signal updates. */
   failuresOf(partition: number, signal: AbortSignal): Map<number, FailedEvent> {
@@ -52,7 +58,9 @@ export class Activity {
   attachTo(records: Records, prefix: string): Records {
     const set = async (key: string, value: string | undefined): Promise<void> => {
       await records.set(key, value);
-      if (key === leaseRecordKey(prefix)) await records.set(activityKey(prefix), JSON.stringify(this.#stored(value)));
+      if (key !== leaseRecordKey(prefix)) return;
+      this.#leaseId = value && leaseIdOf(value);
+      await records.set(activityKey(prefix), JSON.stringify(this.#stored(value)));
     };
     return { get: (key) => records.get(key), list: (start) => records.list(start), set };
   }

@@ -198,23 +198,21 @@ export class DeliveryRecords {
 
   /**
    * Identifies one gapless sequence of a partition's events: a destination that has one of them has received all the
-   * earlier ones. A move, a rewind or other filters start another generation. Returns `undefined` if the checkpoint is
-   * now before `startedAfter`, because the caller's events would then not begin the new generation.
+   * earlier ones. A move, a rewind or other filters start another generation. Returns `undefined` if the instance
+   * has lost its lease or its cluster, because its events may then belong to an earlier generation.
    */
-  generation(
-    { filters }: Selection,
-    { partition, startedAfter }: Readonly<Record<'partition' | 'startedAfter', number>>,
-  ): Promise<string | undefined> {
+  generation({ filters }: Selection, partition: number, activity: Activity): Promise<string | undefined> {
     return readRecords(this.#database, async (records) => {
       const origin = await records.get(this.#originKey(partition));
-      // It is read last, so that it shows any move that has set the origin.
-      const position = await this.#consumer(records).read(partition);
-      if (position === undefined || offsetOf(position) < startedAfter) return undefined;
+      // These are read last, so that they show any move or rewind that has set the origin.
+      const lease = await records.get(leaseRecordKey(prefixOf(this.#identity)));
+      const cluster = (await this.#definition(records))?.clusters[partition];
+      if (!activity.isOwnLease(lease) || cluster !== this.#identity.cluster) return undefined;
       return hash('sha256', JSON.stringify([this.#identity.name, filters, origin])).slice(0, GENERATION_DIGITS);
     });
   }
 
-  /** The first origin is the first checkpoint, so a lost database that starts there again has the same generation. */
+  /** The first origin is the first checkpoint, so a new database that starts there has the same generation. */
   async #setOrigin(records: Records, partition: number, origin: string): Promise<void> {
     if (this.#identity.kind.hasGenerations) await records.set(this.#originKey(partition), origin);
   }
@@ -274,7 +272,7 @@ export function labelOf({ kind, name }: DeliveryName): string {
   return `the ${kind.noun} ${name}`;
 }
 
-/** Returns `undefined` if the database has no deliveries of its kind. It writes nothing, and creates no file or schema. */
+/** Returns `undefined` if the database has no delivery of its kind. It creates no file or schema. */
 export function readRecords<T>(database: DeliveryDatabase, read: (records: Records) => Promise<T>): Promise<T | undefined> {
   const { store, kind } = database;
   return once(database, async () =>

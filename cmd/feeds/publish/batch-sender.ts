@@ -25,7 +25,7 @@ export class Oversize extends Error {
 
 export class BatchSender {
   readonly #keyTag: string | undefined;
-  /** It is 1 after a failure, and then doubles. A retry would otherwise repeat whole batches in RabbitMQ's other queues. */
+  /** It is 1 after a failure, and then doubles, so that a retry repeats little in RabbitMQ's other queues. */
   #messagesMax = BATCH_MESSAGES_MAX;
   /** A refused batch halves it. It thus stays above half of the broker's limit, which a client cannot always read. */
   #bytesMax = BATCH_BYTES_MAX;
@@ -34,7 +34,7 @@ export class BatchSender {
     this.#keyTag = keyTag;
   }
 
-  /** Resolves with the number of leading transactions that the broker has stored. Rejects with `Oversize`, or as `send`. */
+  /** Resolves with the number of leading transactions that are stored. Rejects with `Oversize`, or as `send`. */
   async send(batch: Batch, send: Send): Promise<number> {
     const grown = Math.min(2 * this.#messagesMax, BATCH_MESSAGES_MAX);
     const transactions = batch.slice(0, this.#messagesMax);

@@ -5,9 +5,9 @@ import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
 import { usageError } from '../../shared/exit.ts';
 import { pathOf } from '../../shared/paths.ts';
 import { decodeText } from '../../shared/text-encoding.ts';
+import { type Credentials, MECHANISMS } from './broker.ts';
 import { BROKER_NAMES, type Broker } from './broker-target.ts';
 
-const MECHANISMS = ['SCRAM-SHA-512', 'SCRAM-SHA-256', 'PLAIN'] as const;
 const PASSWORD = 'write {"username": "...", "password": "..."}';
 const FORMS: Readonly<Record<Broker, { readonly keys: readonly string[]; readonly hint: string }>> = {
   kafka: { keys: ['username', 'password', 'mechanism'], hint: `${PASSWORD}, and optionally "mechanism": ${MECHANISMS.join(', ')}` },
@@ -16,11 +16,6 @@ const FORMS: Readonly<Record<Broker, { readonly keys: readonly string[]; readonl
 };
 /** The two blocks of a `.creds` file. */
 const NATS_USER = /BEGIN NATS USER JWT-+\s+([\w.=-]+)\s+-+END.*BEGIN USER NKEY SEED-+\s+(SU[A-Z2-7]{56})\s+-+END/s;
-
-export type Credentials =
-  | { readonly kind: 'password'; readonly username: string; readonly password: string; readonly mechanism: (typeof MECHANISMS)[number] }
-  | { readonly kind: 'token'; readonly token: string }
-  | { readonly kind: 'jwt'; readonly jwt: string; readonly seed: string };
 
 /** Throws a usage error. */
 export async function readCredentials(file: string, broker: Broker): Promise<Credentials> {

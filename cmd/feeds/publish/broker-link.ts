@@ -50,27 +50,14 @@ export class BrokerLink {
     this.#addresses = settings.target.addresses;
   }
 
-  /** Resolves once a connection is open. */
-  async connection(): Promise<BrokerConnection> {
-    if (this.#connection?.isClosed === false) return this.#connection;
-    this.#opening ??= this.#open().finally(() => {
-      this.#opening = undefined;
-    });
-    return this.#opening;
+  /** As `BrokerConnection.check`. */
+  async check(): Promise<void> {
+    await this.#call((connection) => connection.check(), { signal: this.#closing.signal, graceMs: 0 });
   }
 
   /** As `BrokerConnection.send`. */
-  async send(batch: MessageBatch, signal: AbortSignal): Promise<number> {
-    const connection = await within(this.connection(), { signal, graceMs: 0 });
-    signal.throwIfAborted();
-    try {
-      return await within(connection.send(batch), { timeoutMs: ACKNOWLEDGEMENT_MS, signal, graceMs: STOPPING_MS });
-    } catch (cause) {
-      if (cause instanceof Refusal) throw cause;
-      connection.close();
-      if (cause instanceof CommandError || LedgerlineError.is(cause)) throw cause;
-      throw new BrokerError(`${this.#name} did not acknowledge it: ${reasonOf(cause)}`, 'check the broker and its log', cause);
-    }
+  send(batch: MessageBatch, signal: AbortSignal): Promise<number> {
+    return this.#call((connection) => connection.send(batch), { signal, graceMs: STOPPING_MS });
   }
 
   close(): void {
@@ -80,6 +67,27 @@ export class BrokerLink {
 
   get #name(): string {
     return BROKER_NAMES[this.#settings.target.broker];
+  }
+
+  async #call<T>(call: (connection: BrokerConnection) => Promise<T>, stopping: Stopping): Promise<T> {
+    const connection = await within(this.#connected(), { ...stopping, graceMs: 0 });
+    stopping.signal.throwIfAborted();
+    try {
+      return await within(call(connection), { ...stopping, timeoutMs: ACKNOWLEDGEMENT_MS });
+    } catch (cause) {
+      if (cause instanceof Refusal) throw cause;
+      connection.close();
+      if (cause instanceof CommandError || LedgerlineError.is(cause)) throw cause;
+      throw new BrokerError(`a request to ${this.#name} failed: ${reasonOf(cause)}`, 'check the broker and its log', cause);
+    }
+  }
+
+  async #connected(): Promise<BrokerConnection> {
+    if (this.#connection?.isClosed === false) return this.#connection;
+    this.#opening ??= this.#open().finally(() => {
+      this.#opening = undefined;
+    });
+    return this.#opening;
   }
 
   async #open(): Promise<BrokerConnection> {
@@ -118,11 +126,13 @@ export class BrokerLink {
   }
 }
 
+interface Stopping {
+  readonly signal: AbortSignal;
+  readonly graceMs: number;
+}
+
 /** Rejects after `timeoutMs`, or `graceMs` after the signal is aborted. The work itself continues. */
-function within<T>(
-  work: Promise<T>,
-  { timeoutMs, signal, graceMs }: { readonly timeoutMs?: number; readonly signal: AbortSignal; readonly graceMs: number },
-): Promise<T> {
+function within<T>(work: Promise<T>, { timeoutMs, signal, graceMs }: Stopping & { readonly timeoutMs?: number }): Promise<T> {
   return new Promise((resolve, reject) => {
     const timers: NodeJS.Timeout[] = [];
     const settle = (outcome: () => void): void => {

@@ -3,7 +3,6 @@
 import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
 import { CommandError } from '../../shared/exit.ts';
 import { PUBLISHER } from '../delivery/delivery-kind.ts';
-import type { Credentials } from './broker-credentials.ts';
 
 export const ID_HEADER = PUBLISHER.idHeader;
 /** The time for one address to accept a connection and its credentials. */
@@ -25,14 +24,25 @@ export interface MessageBatch {
   readonly messages: readonly Message[];
   /** See `DeliveryRecords.generation`. */
   readonly generation: string;
-  /** Given the body of a stored message of this generation, returns the last offset that need not be sent again. */
-  readonly storedThrough: (body: Buffer) => Promise<number>;
+  /**
+   * Given the body of the broker's last message, if that is of this generation, returns the last offset that need not
+   * be sent again. Rejects if this instance must not send.
+   */
+  readonly storedThrough: (body: Buffer | undefined) => Promise<number>;
 }
 
 export interface Address {
   readonly host: string;
   readonly port: number;
 }
+
+/** Those of Kafka. The first is the default. */
+export const MECHANISMS = ['SCRAM-SHA-512', 'SCRAM-SHA-256', 'PLAIN'] as const;
+
+export type Credentials =
+  | { readonly kind: 'password'; readonly username: string; readonly password: string; readonly mechanism: (typeof MECHANISMS)[number] }
+  | { readonly kind: 'token'; readonly token: string }
+  | { readonly kind: 'jwt'; readonly jwt: string; readonly seed: string };
 
 export interface ConnectionSettings extends Address {
   /** Without `ca`, the authorities of Node.js apply. */
@@ -47,6 +57,8 @@ export interface BrokerConnection {
    * rejection other than a `Refusal`, the connection is discarded.
    */
   send(batch: MessageBatch): Promise<number>;
+  /** Rejects unless the destination is still usable. The connection is then treated as after `send`. */
+  check(): Promise<unknown>;
   /** Does not wait for the broker. */
   close(): void;
 }
@@ -60,7 +72,7 @@ export class BrokerError extends CommandError {
   }
 }
 
-/** The broker has responded that it does not store the first message. */
+/** The broker does not store the first message, and another connection would not help. */
 export class Refusal extends BrokerError {}
 
 /** The batch, or one of its messages, exceeds a limit of the broker. */

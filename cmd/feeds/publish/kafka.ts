@@ -1,6 +1,15 @@
-// Publishes to a topic of Kafka, with `acks=all`. The producer is not idempotent, because that would not cover a restart
-// or a takeover. It does not retry either: with one batch in flight, the publisher's retries keep the order.
-import { AuthenticationError, compatibilityPartitioner, findErrorBy, ProduceAcks, Producer } from '@platformatic/kafka';
+// Publishes to a topic of Kafka, with `acks=all`. The producer is not idempotent, because that would not cover a
+// restart or a takeover. It does not retry either: with one batch in flight, the publisher's retries keep the order.
+import {
+  Admin,
+  AuthenticationError,
+  type BaseOptions,
+  ConfigResourceTypes,
+  compatibilityPartitioner,
+  findErrorBy,
+  ProduceAcks,
+  Producer,
+} from '@platformatic/kafka';
 import { isLoopback } from '../../gateway/hosts.ts';
 import {
   ACKNOWLEDGEMENT_MS,
@@ -17,12 +26,15 @@ import type { KafkaTarget } from './broker-target.ts';
 
 /** The broker waits this long for its replicas, so that its error arrives before the timeout of the batch. */
 const REPLICATION_MS = 10_000;
+/** The settings of the topic are optional, so they must not use up the time for the connection. */
+const SETTINGS_MS = 2_000;
 const HEADER_NAME = Buffer.from(ID_HEADER);
 
-export function kafkaConnector(target: KafkaTarget): Connect {
+/** `onUnchecked` is called if the settings of the topic cannot be read. */
+export function kafkaConnector(target: KafkaTarget, onUnchecked: (reason: string) => void): Connect {
   const { topic } = target;
   return async ({ host, port, tls, credentials }) => {
-    const producer = new Producer({
+    const options: BaseOptions = {
       clientId: 'ledgerline',
       bootstrapBrokers: [{ host, port }],
       ...(tls !== undefined && { tls }),
@@ -30,6 +42,10 @@ export function kafkaConnector(target: KafkaTarget): Connect {
         sasl: { mechanism: credentials.mechanism, username: credentials.username, password: credentials.password },
       }),
       ...{ connectTimeout: CONNECT_MS, timeout: REPLICATION_MS, requestTimeout: ACKNOWLEDGEMENT_MS, retries: 0 },
+    };
+    const producer = new Producer({
+      ...options,
+      repeatOnStaleMetadata: false,
       // That of the Java client, so that other producers put a key into the same partition.
       partitioner: compatibilityPartitioner,
     });
@@ -39,6 +55,7 @@ export function kafkaConnector(target: KafkaTarget): Connect {
       get isClosed() {
         return producer.closed;
       },
+      check: () => readMetadata().catch((cause: unknown) => Promise.reject(explained(cause, topic))),
       close: () => void producer.close(true).catch(() => {}),
       async send({ messages }) {
         const records = messages.map(({ id, key, body }) => ({
@@ -56,12 +73,26 @@ export function kafkaConnector(target: KafkaTarget): Connect {
     };
     try {
       await readMetadata();
+      const policy = await readCleanupPolicy(options, topic).catch((cause: unknown) => onUnchecked(reasonOf(cause)));
+      if (policy?.includes('compact'))
+        throw new BrokerError(`the topic ${topic} is compacted, so it keeps only the last event of each key`, 'set cleanup.policy=delete');
     } catch (cause) {
       connection.close();
       throw explained(cause, topic);
     }
     return connection;
   };
+}
+
+async function readCleanupPolicy(options: BaseOptions, topic: string): Promise<string | undefined> {
+  const admin = new Admin({ ...options, connectTimeout: SETTINGS_MS, requestTimeout: SETTINGS_MS });
+  const resource = { resourceType: ConfigResourceTypes.TOPIC, resourceName: topic, configurationKeys: ['cleanup.policy'] };
+  try {
+    const [description] = await admin.describeConfigs({ resources: [resource] });
+    return description?.configs.find(({ name }) => name === 'cleanup.policy')?.value ?? undefined;
+  } finally {
+    admin.close().catch(() => {});
+  }
 }
 
 /** The client connects to the addresses that the cluster advertises, and not only to those of `--to`. */

@@ -1,12 +1,15 @@
 // Publishes to a stream of NATS JetStream, which stores each event once and in order (docs/internals/publisher.md).
 //
-// Every message is conditional on the stream's last sequence. Within a batch, it is also conditional on the id of the
-// message before it, or the rest of a refused batch could follow a rival's first message. After any failure, the
+// Every message is conditional on the stream's last sequence. If several are in flight, each is also conditional on the
+// id of the one before it, or the rest of a refused batch could follow a rival's first message. After any failure, the
 // position is read from the stream again, and the events that the stream has are skipped.
 import { randomBytes } from 'node:crypto';
+import { once } from 'node:events';
+import { createConnection } from 'node:net';
 import { connect, errors, headers, jwtAuthenticator, type NatsConnection, type NodeConnectionOptions } from '@nats-io/transport-node';
 import {
   ACKNOWLEDGEMENT_MS,
+  type Address,
   addressText,
   type BrokerConnection,
   BrokerError,
@@ -26,13 +29,24 @@ import type { NatsTarget } from './broker-target.ts';
 const ERROR = { noMessage: 10037, tooLarge: 10054, noStream: 10059, otherStream: 10060, wrongLastId: 10070, wrongSequence: 10071 };
 /** An idle connection is closed after three pings without a response. */
 const PING_MS = 5_000;
+/** A batch for a replicated stream ends after this long, so that the other partitions get their turn. */
+const TURN_MS = 500;
+
+interface StreamConfig {
+  readonly storage: string;
+  readonly retention: string;
+  readonly num_replicas: number;
+  readonly no_ack?: boolean;
+  readonly persist_mode?: string;
+  readonly subject_transform?: object;
+}
 
 interface Reply {
   readonly error?: { readonly err_code: number; readonly description: string };
   readonly seq?: number;
   readonly duplicate?: boolean;
   readonly state?: { readonly last_seq: number };
-  readonly config?: { readonly storage: string; readonly no_ack?: boolean; readonly persist_mode?: string };
+  readonly config?: StreamConfig;
   readonly message?: { readonly hdrs?: string; readonly data?: string };
 }
 
@@ -46,20 +60,41 @@ export function natsConnector(target: NatsTarget, onTruncated: (sequence: number
     if (sequence <= highest) onTruncated(sequence);
     highest = sequence;
   };
+  const silent = new Set<string>();
   return async (settings) => {
+    const address = addressText(settings);
+    // The client never closes a socket on which no greeting has arrived, so a silent server is polled without it.
+    if (silent.has(address)) await awaitGreeting(settings);
+    silent.delete(address);
     const nats = await connect(optionsOf(settings)).catch((cause: unknown) => {
+      if (cause instanceof errors.TimeoutError) silent.add(address);
       if (!(cause instanceof errors.AuthorizationError || cause instanceof errors.UserAuthenticationExpiredError)) throw cause;
       throw new BrokerError(`NATS refused the credentials: ${reasonOf(cause)}`, 'check --credentials-file');
     });
     const stream = new StreamConnection(nats, target, onStored);
     try {
-      await stream.readLastSequence();
+      await stream.check();
     } catch (error) {
       stream.close();
       throw error;
     }
     return stream;
   };
+}
+
+async function awaitGreeting({ host, port }: Address): Promise<void> {
+  const socket = createConnection({ host, port }).setTimeout(CONNECT_MS, () => socket.destroy(new Error('the server sent no greeting')));
+  socket.on('end', () => socket.destroy(new Error('the server closed the connection')));
+  await once(socket, 'data').finally(() => socket.destroy());
+}
+
+/** Why a stream could acknowledge an event and not keep it under its subject. */
+function flawOf({ storage, retention, no_ack, persist_mode, subject_transform }: StreamConfig): string | undefined {
+  if (storage !== 'file') return `${storage} storage`;
+  if (retention === 'interest') return 'interest retention';
+  if (persist_mode === 'async') return 'asynchronous persistence';
+  if (subject_transform !== undefined) return 'a subject transform';
+  return no_ack === true ? 'no acknowledgements' : undefined;
 }
 
 function optionsOf({ tls, credentials, ...address }: ConnectionSettings): NodeConnectionOptions {
@@ -87,6 +122,12 @@ interface Position {
   readonly stored: Map<number, { readonly generation: string; readonly offset: number }>;
 }
 
+interface Published {
+  readonly count: number;
+  /** Whether the next message has failed. It may have been stored all the same. */
+  readonly isRefused: boolean;
+}
+
 class StreamConnection implements BrokerConnection {
   readonly #nats: NatsConnection;
   readonly #target: NatsTarget;
@@ -94,6 +135,7 @@ class StreamConnection implements BrokerConnection {
   #position: Position | undefined;
   /** The conditions cover the whole stream, so the batches of all partitions take turns. */
   #turn: Promise<unknown> = Promise.resolve();
+  #isReplicated = true;
   #isDiscarded = false;
 
   constructor(nats: NatsConnection, target: NatsTarget, onStored: (sequence: number) => void) {
@@ -120,23 +162,25 @@ class StreamConnection implements BrokerConnection {
     return sending;
   }
 
-  /** Rejects unless the stream exists, and acknowledges messages that it has written to disk. */
-  async readLastSequence(): Promise<number> {
+  /** Resolves with the stream's last sequence. */
+  async check(): Promise<number> {
     const { stream } = this.#target;
     const { state, config, error } = await this.#request(`$JS.API.STREAM.INFO.${stream}`, '');
     if (state === undefined || config === undefined) throw this.#refusal(error);
-    if (config.storage !== 'file' || config.no_ack === true || config.persist_mode === 'async')
-      throw new Refusal(
-        `the stream ${stream} does not acknowledge durable storage`,
-        'create it with file storage, acknowledgements and the default persist mode',
+    const flaw = flawOf(config);
+    if (flaw !== undefined)
+      throw new BrokerError(
+        `the stream ${stream} has ${flaw}, so it does not acknowledge durable storage`,
+        'create it with file storage, limits retention and the defaults for the rest',
       );
+    this.#isReplicated = config.num_replicas > 1;
     return state.last_seq;
   }
 
   async #attempt(batch: MessageBatch): Promise<number> {
     const { partition, generation, messages } = batch;
     // The sequence is read first, so that any later write by another instance fails the first condition.
-    const position = this.#position ?? { sequence: await this.readLastSequence(), stored: new Map() };
+    const position = this.#position ?? { sequence: await this.check(), stored: new Map() };
     this.#position = undefined;
     if (position.stored.get(partition)?.generation !== generation)
       position.stored.set(partition, { generation, offset: await this.#readStoredOffset(batch) });
@@ -146,10 +190,10 @@ class StreamConnection implements BrokerConnection {
       this.#position = position;
       return known;
     }
-    const count = await this.#publish(batch, position.sequence);
+    const { count, isRefused } = await this.#publish(batch, position.sequence);
     position.sequence += count;
     position.stored.set(partition, { generation, offset: messages[count - 1]?.offset ?? storedOffset });
-    if (count === messages.length) this.#position = position;
+    if (!isRefused) this.#position = position;
     return count;
   }
 
@@ -158,15 +202,17 @@ class StreamConnection implements BrokerConnection {
     const { stream, subject } = this.#target;
     const query = JSON.stringify({ last_by_subj: `${subject}.${partition}` });
     const { message, error } = await this.#request(`$JS.API.STREAM.MSG.GET.${stream}`, query);
-    if (error?.err_code === ERROR.noMessage) return 0;
-    if (message === undefined) throw this.#refusal(error);
-    const { hdrs = '', data = '' } = message;
+    if (message === undefined && error?.err_code !== ERROR.noMessage) throw this.#refusal(error);
+    const { hdrs = '', data = '' } = message ?? {};
     const isOwn = Buffer.from(hdrs, 'base64').includes(`\r\nNats-Msg-Id: ${generation}.`);
-    return isOwn ? storedThrough(Buffer.from(data, 'base64')) : 0;
+    return storedThrough(isOwn ? Buffer.from(data, 'base64') : undefined);
   }
 
-  async #publish({ partition, generation, messages }: MessageBatch, lastSequence: number): Promise<number> {
+  async #publish({ partition, generation, messages }: MessageBatch, lastSequence: number): Promise<Published> {
     const { stream, subject } = this.#target;
+    // Each replica compares the id with one in its memory. After a restart it can lack that id, and would then silently
+    // skip all later messages. Without that condition, only one message may be in flight.
+    const isChained = !this.#isReplicated;
     // No id is used twice, because the server would acknowledge a repeated one without storing its message.
     const prefix = `${generation}.${randomBytes(8).toString('hex')}.`;
     const publish = async ({ id, body }: Message, at: number): Promise<void> => {
@@ -175,17 +221,25 @@ class StreamConnection implements BrokerConnection {
       fields.append('Nats-Msg-Id', `${prefix}${at}`);
       fields.append('Nats-Expected-Stream', stream);
       fields.append('Nats-Expected-Last-Sequence', String(lastSequence + at));
-      if (at > 0) fields.append('Nats-Expected-Last-Msg-Id', `${prefix}${at - 1}`);
+      if (isChained && at > 0) fields.append('Nats-Expected-Last-Msg-Id', `${prefix}${at - 1}`);
       const { seq, duplicate, error } = await this.#request(`${subject}.${partition}`, body, fields);
       if (error !== undefined) throw this.#refusal(error);
       if (seq !== lastSequence + at + 1 || duplicate === true) throw this.#conflict(`it has the sequence ${seq}`);
       this.#onStored(seq);
     };
-    const results = await Promise.allSettled(messages.map(publish));
-    const [first] = results;
-    if (first?.status === 'rejected') throw first.reason;
-    const failed = results.findIndex(({ status }) => status === 'rejected');
-    return failed === -1 ? results.length : failed;
+    const inFlight = isChained ? messages.map(publish) : [];
+    await Promise.allSettled(inFlight);
+    const endsAt = performance.now() + TURN_MS;
+    for (const [at, message] of messages.entries()) {
+      if (!isChained && at > 0 && performance.now() > endsAt) return { count: at, isRefused: false };
+      try {
+        await (inFlight[at] ?? publish(message, at));
+      } catch (error) {
+        if (at === 0) throw error;
+        return { count: at, isRefused: true };
+      }
+    }
+    return { count: messages.length, isRefused: false };
   }
 
   async #request(subject: string, body: string | Buffer, fields?: ReturnType<typeof headers>): Promise<Reply> {
@@ -212,9 +266,10 @@ class StreamConnection implements BrokerConnection {
     const { err_code: code, description = 'an unexpected response' } = error ?? {};
     if (code === ERROR.wrongSequence || code === ERROR.wrongLastId) return this.#conflict(description);
     if (code === ERROR.tooLarge) return new TooLarge(`it exceeds the max_msg_size of the stream ${stream}`, 'max_msg_size');
-    if (code === ERROR.noStream) return new Refusal(`NATS has no stream ${stream}`, `create it, with the subject ${subject}.>`);
+    if (code === ERROR.noStream) return new BrokerError(`NATS has no stream ${stream}`, `create it, with the subject ${subject}.>`);
     if (code === ERROR.otherStream) return new Refusal('its subject belongs to another stream', this.#subjectHint);
-    return new Refusal(`the stream ${stream} responded: ${description}`, "check the stream's limits, and the server's disk and log");
+    // The server may be cut off from its cluster, so the next attempt uses another.
+    return new BrokerError(`the stream ${stream} responded: ${description}`, "check the stream's limits, and the server's disk and log");
   }
 
   #conflict(detail: string): Conflict {

@@ -28,12 +28,15 @@ export async function startPublisher(delivery: Delivery, settings: PublisherSett
   const fields = { ...destination, addresses: addresses.map(addressText), filters: selection.filters };
   log.info({ event: 'publisher-started', ...fields }, 'starting the publisher');
   const { ended, status, close } = new Publisher({ delivery, settings, selection, link, log }).running;
-  return { ended: ended.finally(() => link.close()), status, close, probe: () => link.connection() };
+  return { ended: ended.finally(() => link.close()), status, close, probe: () => link.check() };
 }
 
 /** Loads only the client of this broker. */
 async function loadConnector(target: Target, log: Logger): Promise<Connect> {
-  if (target.broker === 'kafka') return (await import('./kafka.ts')).kafkaConnector(target);
+  if (target.broker === 'kafka')
+    return (await import('./kafka.ts')).kafkaConnector(target, (reason) =>
+      log.warn({ event: 'publisher-topic-unchecked', reason }, 'cannot check that the topic is not compacted: allow DescribeConfigs on it'),
+    );
   if (target.broker === 'rabbitmq') return (await import('./rabbitmq.ts')).rabbitConnector(target);
   return (await import('./nats.ts')).natsConnector(target, (sequence) =>
     log.error(
@@ -61,7 +64,6 @@ class Publisher {
   readonly running: RunningDelivery;
   readonly #parts: PublisherParts;
   readonly #activity = new Activity();
-  /** The consumer has a new signal whenever it loads a checkpoint. */
   readonly #runs = new WeakMap<AbortSignal, PartitionRun>();
 
   constructor(parts: PublisherParts) {
@@ -93,8 +95,12 @@ class Publisher {
     const { link, settings, log } = this.#parts;
     const [first] = batch;
     const { partition, offset } = first;
-    const { generation, sender } = this.#runs.get(context.signal) ?? (await this.#beginRun(partition, context));
-    const storedThrough = (body: Buffer): Promise<number> => this.#storedThrough(body, first);
+    const { generation, sender } = this.#runs.get(context.signal) ?? (await this.#beginRun(partition, context.signal));
+    const storedThrough = async (body: Buffer | undefined): Promise<number> => {
+      // An instance that was frozen must not continue its generation after that of its successor.
+      if (body === undefined) await this.#generation(partition);
+      return body === undefined ? 0 : this.#storedThrough(body, first);
+    };
     const send: Send = (messages) => link.send({ partition, generation, messages, storedThrough }, context.signal);
     try {
       return await sender.send(batch, send);
@@ -106,11 +112,16 @@ class Publisher {
     }
   }
 
-  async #beginRun(partition: number, { startedAfter, signal }: BatchContext): Promise<PartitionRun> {
-    const { delivery, settings, selection } = this.#parts;
-    const generation = await delivery.records.generation(selection, { partition, startedAfter });
-    // The move has revoked the lease, so the consumer loads the checkpoint again.
-    if (generation === undefined) throw new Error('the checkpoint has been moved');
+  async #generation(partition: number): Promise<string> {
+    const { delivery, selection } = this.#parts;
+    const generation = await delivery.records.generation(selection, partition, this.#activity);
+    if (generation !== undefined) return generation;
+    throw new BrokerError('this instance has lost its lease, after a takeover or a move', '');
+  }
+
+  async #beginRun(partition: number, signal: AbortSignal): Promise<PartitionRun> {
+    const { settings } = this.#parts;
+    const generation = await this.#generation(partition);
     const run = { generation, sender: new BatchSender(settings.target.broker === 'kafka' ? settings.target.keyTag : undefined) };
     this.#runs.set(signal, run);
     return run;

@@ -108,6 +108,11 @@ class ExchangeConnection implements BrokerConnection {
     setTimeout(() => socket.abort(), CLOSING_MS).unref();
   }
 
+  /** Heartbeats detect a dead connection. */
+  async check(): Promise<void> {
+    if (this.#blocked !== undefined) throw this.#blocked;
+  }
+
   async send(batch: MessageBatch): Promise<number> {
     if (this.#blocked !== undefined) throw this.#blocked;
     let fail: (error: unknown) => void = () => {};

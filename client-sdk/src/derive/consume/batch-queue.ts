@@ -6,10 +6,9 @@ import { sleep } from '../../cluster/backoff.ts';
 export type Batch = readonly [CommittedTransaction, ...CommittedTransaction[]];
 
 export interface BatchContext {
-  /** The checkpoint from which the consumer has started this partition. It is the same for each call with `signal`. */
-  readonly startedAfter: number;
   /** The number of calls that have failed since the last success. */
   readonly attempt: number;
+  /** There is a new one whenever the consumer loads the partition's checkpoint. */
   readonly signal: AbortSignal;
 }
 
@@ -19,7 +18,8 @@ export type BatchHandler = (batch: Batch, context: BatchContext) => Promise<numb
 /** Each attempt is one request for the whole partition, so it can be repeated sooner than that of one transaction. */
 const PAUSE_MS_MAX = 5_000;
 
-interface BatchQueueOptions extends Omit<BatchContext, 'attempt'> {
+interface BatchQueueOptions {
+  readonly signal: AbortSignal;
   readonly handle: BatchHandler;
   readonly pauseMs: (failures: number) => number;
   /** Runs the task after the caller of `add` has yielded. */
@@ -47,14 +47,14 @@ export class BatchQueue {
   }
 
   async #run(): Promise<void> {
-    const { handle, pauseMs, onFailed, onHandled, startedAfter, signal } = this.#options;
+    const { handle, pauseMs, onFailed, onHandled, signal } = this.#options;
     let attempt = 0;
     while (!signal.aborted) {
       const [first, ...others] = this.#queued;
       if (first === undefined) break;
       let count: number;
       try {
-        count = await handle([first, ...others], { startedAfter, attempt, signal });
+        count = await handle([first, ...others], { attempt, signal });
         if (!(count >= 1 && count <= others.length + 1)) throw new RangeError(`the batch handler returned ${count}`);
       } catch (cause) {
         if (signal.aborted) break;

@@ -263,9 +263,10 @@ export class PartitionConsumer {
   }
 
   #batchQueue(handle: BatchHandler): BatchQueue {
-    const { stored, pauseMs } = this.#options;
     return new BatchQueue({
-      ...{ handle, pauseMs, startedAfter: offsetOf(stored.position), signal: this.#closing.signal },
+      handle,
+      pauseMs: this.#options.pauseMs,
+      signal: this.#closing.signal,
       schedule: (task) => this.#scheduler.enqueue('', () => task().catch((error: unknown) => this.#fail(error))),
       onFailed: ({ offset }, cause) => this.#state.failed(offset, cause),
       onHandled: (handled) => this.#finishBatch(handled),

@@ -59,13 +59,12 @@ describe('a consumer with a batch handler', () => {
     await submit(3);
     await using first = consume(store);
     const whole = await first.next();
-    assert.deepEqual([whole.offsets, whole.startedAfter, await first.checkpoint()], [[1, 2, 3], 0, 0]);
+    assert.deepEqual([whole.offsets, await first.checkpoint()], [[1, 2, 3], 0]);
     whole.resolve(1);
     assert.deepEqual((await first.next()).offsets, [2, 3]);
     await first.consumer.close();
     await using second = consume(store);
-    const rest = await second.next();
-    assert.deepEqual([rest.offsets, rest.startedAfter], [[2, 3], 1]);
+    assert.deepEqual((await second.next()).offsets, [2, 3]);
   });
 
   test('retries a failure or an impossible count from the same transaction, and then reports that it is live', async () => {

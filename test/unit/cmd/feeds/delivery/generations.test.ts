@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { memoryStore } from '@ledgerline/client/memory';
+import { Activity } from '../../../../../cmd/feeds/delivery/delivery-activity.ts';
 import { type DeliveryKind, PUBLISHER, WEBHOOK } from '../../../../../cmd/feeds/delivery/delivery-kind.ts';
 import { DeliveryRecords } from '../../../../../cmd/feeds/delivery/delivery-records.ts';
 
@@ -14,10 +15,13 @@ async function started(kind: DeliveryKind, first = 0) {
   const database = { kind, store, label: 'memory', [Symbol.asyncDispose]: async () => {} };
   const records = new DeliveryRecords(database, { kind, name: 'events', cluster: 'c1', moveCommand: () => 'move' });
   await records.start(SELECTION, new Map([[1, first]]), []);
+  const activity = new Activity();
+  const acquire = (lease: string, owner = activity) =>
+    records.fencedStore(SELECTION, owner).write('', (_, stored) => stored.set(`turn/${kind.noun}/events`, lease));
   return {
-    records,
+    ...{ records, database, acquire },
     stored: async () => Object.fromEntries(await store.read(kind.space, (_, stored) => stored.list(`${kind.noun}/`))),
-    generation: (startedAfter = first, selection = SELECTION) => records.generation(selection, { partition: 1, startedAfter }),
+    generation: (selection = SELECTION) => records.generation(selection, 1, activity),
   };
 }
 
@@ -29,21 +33,33 @@ test('a new publisher stores its origin, and a webhook stores none', async () =>
     'publisher/events/origin/1': '0',
     'publisher/events/place/1': '0',
   });
+  await publisher.acquire('a 1');
   assert.equal(await publisher.generation(), FIRST_GENERATION);
   assert.deepEqual(await (await started(WEBHOOK)).stored(), { 'webhook/events/definition': definition, 'webhook/events/place/1': '0' });
 });
 
 test('another start, other filters and each move have their own generation', async () => {
-  const { records, generation } = await started(PUBLISHER);
-  const all = [await generation(), await (await started(PUBLISHER, 7)).generation()];
-  all.push(await generation(0, { ...SELECTION, filters: ['--type', 'a', '--partition', '1'] }));
-  for (const offset of [1, 1]) all.push(await records.move(1, offset, '').then(() => generation()));
+  const [{ records, acquire, generation }, later] = [await started(PUBLISHER), await started(PUBLISHER, 7)];
+  await Promise.all([acquire('a 1'), later.acquire('a 1')]);
+  const all = [await generation(), await later.generation(), await generation({ ...SELECTION, filters: ['--type', 'a'] })];
+  for (const lease of ['b 1', 'c 1']) {
+    await records.move(1, 1, '');
+    await acquire(lease);
+    all.push(await generation());
+  }
   assert.equal(new Set(all).add(undefined).size, 6);
 });
 
-test('an instance that has started beyond a moved checkpoint gets no generation', async () => {
-  const { records, generation } = await started(PUBLISHER, 90);
-  await records.move(1, 11, '');
-  assert.equal(await generation(11), undefined);
-  assert.notEqual(await generation(10), undefined);
+test('an instance gets no generation after a move, a takeover or a rewind in another cluster', async () => {
+  const { records, database, acquire, generation } = await started(PUBLISHER, 90);
+  await acquire('a 1');
+  await records.move(1, 91, '');
+  assert.equal(await generation(), undefined);
+  await acquire('other 1', new Activity());
+  assert.equal(await generation(), undefined);
+  await acquire('b 1');
+  assert.notEqual(await generation(), undefined);
+  const restored = new DeliveryRecords(database, { kind: PUBLISHER, name: 'events', cluster: 'c2', moveCommand: () => 'move' });
+  await restored.start(SELECTION, new Map(), [{ partition: 1, position: '90', cluster: 'c1', fork: 50 }]);
+  assert.equal(await generation(), undefined);
 });
