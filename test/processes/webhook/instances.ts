@@ -1,5 +1,5 @@
-// Starts instances of `ledgerline webhook run`: in this process, which is cheap, or as processes, for their signals
-// and their logs.
+// Starts instances of `ledgerline webhook run` and `publish run`: in this process, which is cheap, or as processes, for
+// their signals and their logs.
 import assert from 'node:assert/strict';
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -77,33 +77,54 @@ export function urlOf(postgres: TestPostgres, { database = 'postgres', user = 'p
   return `postgres://${user}@/${database}?host=${host}`;
 }
 
-/** A webhook with its receiver, its secret and its working directory. Flags are separated by spaces. */
-export async function webhookOf(scope: CleanupScope, name: string, variables: Variables) {
-  const [receiver, directory] = [await Receiver.start(scope), await temporaryDirectory(scope)];
-  const secretFile = join(directory, 'secret');
-  await writeFile(secretFile, SECRET);
+interface DeliveryOptions {
+  readonly command: 'webhook' | 'publish';
+  readonly name: string;
+  /** The flags of `run`, each followed by its value if it has one. An instance's own flags replace them. */
+  readonly defaults: readonly string[];
+  readonly variables: Variables;
+  /** The working directory of its processes. */
+  readonly directory: string;
+  /** The script that `spawn` runs. */
+  readonly program?: string | undefined;
+}
+
+/** The commands of a webhook or a publisher. Flags are separated by spaces. */
+export function deliveryOf(scope: CleanupScope, { command, name, defaults, variables, directory, program = MAIN }: DeliveryOptions) {
   const env: Record<string, string> = { XDG_CONFIG_HOME: directory, LEDGERLINE_TIMEOUT: '60s', ...variables };
   const argsOf = (flags: string): string[] => {
-    const defaults = Object.entries({ '--to': receiver.url, '--from': 'beginning', '--secret-file': secretFile });
     const words = flags.split(' ').filter((word) => word !== '');
-    return ['webhook', 'run', name, ...defaults.filter(([flag]) => !words.includes(flag)).flat(), ...words];
+    const isKept = (word: string, at: number, all: string[]) => !words.includes(word.startsWith('--') ? word : String(all[at - 1]));
+    return [command, 'run', name, ...['--from', 'beginning', ...defaults].filter(isKept), ...words];
   };
   return {
-    ...{ receiver, directory, secretFile, env },
+    ...{ directory, env },
     run: (flags = '') => Instance.inProcess(scope, argsOf(flags), env),
     spawn: (flags = '', [node = process.execPath, ...options]: readonly string[] = []) =>
-      Instance.of(scope, spawn(node, [...options, MAIN, ...argsOf(flags)], { env, cwd: directory, stdio: ['ignore', 'ignore', 'pipe'] })),
-    move: (flags: string) => commandInProcess(['webhook', 'move', name, ...flags.split(' ')], { env }),
-    status: (...flags: string[]) => commandInProcess(['webhook', 'status', name, ...flags], { env }),
+      Instance.of(
+        scope,
+        spawn(node, [...options, program, ...argsOf(flags)], { env, cwd: directory, stdio: ['ignore', 'ignore', 'pipe'] }),
+      ),
+    move: (flags: string) => commandInProcess([command, 'move', name, ...flags.split(' ')], { env }),
+    status: (...flags: string[]) => commandInProcess([command, 'status', name, ...flags], { env }),
     /** Runs the `move` command of a hint, with its placeholders filled in. */
     async followHint(err: string, offset = ''): Promise<string> {
-      const [, line = ''] = /`ledgerline (webhook move \w+ .*?)`/.exec(err) ?? assert.fail(err);
+      const [, line = ''] = new RegExp(`\`ledgerline (${command} move \\w+ .*?)\``).exec(err) ?? assert.fail(err);
       const filled = line.replace('DATABASE_URL', env.LEDGERLINE_DATABASE ?? '').replace('OFFSET', offset);
       const result = await commandInProcess(filled.split(' '), { env });
       assert.equal(result.code, 0, result.err);
       return result.out;
     },
   };
+}
+
+/** A webhook with its receiver, its secret and its working directory. */
+export async function webhookOf(scope: CleanupScope, name: string, variables: Variables) {
+  const [receiver, directory] = [await Receiver.start(scope), await temporaryDirectory(scope)];
+  const secretFile = join(directory, 'secret');
+  await writeFile(secretFile, SECRET);
+  const defaults = ['--to', receiver.url, '--secret-file', secretFile];
+  return { receiver, secretFile, ...deliveryOf(scope, { command: 'webhook', name, defaults, variables, directory }) };
 }
 
 /** A webhook of a new in-memory ledger. `note` commits a transaction, and returns its offset. */

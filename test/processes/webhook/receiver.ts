@@ -17,6 +17,7 @@ export interface Delivery {
   readonly id: string;
   readonly headers: IncomingHttpHeaders;
   readonly path: string | undefined;
+  readonly body: string;
   readonly event: ReturnType<typeof JSON.parse>;
   /** By `performance.now()`. */
   readonly at: number;
@@ -67,7 +68,7 @@ export class Receiver {
       response.writeHead(401).end();
       return;
     }
-    const delivery = { id: String(headers['webhook-id']), headers, path, event, at: performance.now() };
+    const delivery = { id: String(headers['webhook-id']), headers, path, body: body.toString(), event, at: performance.now() };
     this.deliveries.push(delivery);
     this.respond(response, delivery);
   }
