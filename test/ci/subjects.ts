@@ -5,7 +5,8 @@ const processes = (...subjects: readonly string[]): string[] => subjects.map((su
 
 const NODE = ['conformance', 'simulation', ...processes('storage', 'cluster', 'kill', 'upgrade'), 'chaos/run'];
 const HTTP = ['unit/rpc/http', 'unit/cmd/gateway', ...processes('gateway', 'clients', 'tenants', 'console'), 'chaos/gateway'];
-const FEEDS = ['unit/cmd/feeds', ...processes('mirror', 'webhook', 'upgrade/released-feeds', 'deploy')];
+const FEEDS = ['unit/cmd/feeds', ...processes('mirror', 'webhook', 'publish', 'upgrade/released-feeds', 'deploy')];
+const PUBLISH = ['unit/cmd/feeds', ...processes('publish', 'deploy')];
 const DEPLOY = ['unit/deploy', 'unit/cmd/cli/kubernetes', ...processes('deploy', 'kubernetes', 'packages'), 'chaos/containers'];
 const RESTORE = [
   'unit/log',
@@ -40,15 +41,19 @@ export const SUBJECTS: Readonly<Record<string, readonly string[]>> = {
   'cmd/cli': ['unit/cmd/cli', ...processes('commands', 'manual', 'cluster', 'accounts', 'monitoring', 'network')],
   'cmd/cli/backup': RESTORE,
   'cmd/cli/chaos': CHAOS,
+  'cmd/cli/delivery': FEEDS,
   'cmd/cli/deploy': DEPLOY,
   'cmd/cli/feeds': FEEDS,
   'cmd/cli/gateway': HTTP,
   'cmd/cli/import': IMPORT,
   'cmd/cli/kubernetes': DEPLOY,
   'cmd/cli/mirror': FEEDS,
+  'cmd/cli/publish': PUBLISH,
   'cmd/cli/webhook': FEEDS,
   'cmd/console': ['unit/cmd/console', ...processes('console')],
   'cmd/feeds': FEEDS,
+  'cmd/feeds/delivery': FEEDS,
+  'cmd/feeds/publish': PUBLISH,
   'cmd/gateway': HTTP,
   'cmd/import': IMPORT,
   'cmd/server': ['unit/cmd/server', ...processes('cluster', 'monitoring', 'storage', 'archive', 'network', 'deploy', 'upgrade')],

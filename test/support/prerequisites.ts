@@ -90,7 +90,7 @@ const PROBES = {
   Azurite: () => azuritePath() !== undefined && areOnPath('setpriv'),
   nginx: () => areOnPath('nginx', 'setpriv'),
   NATS: () => areOnPath('nats-server', 'setpriv'),
-  RabbitMQ: () => areOnPath('rabbitmq-server', 'epmd', 'setpriv'),
+  RabbitMQ: () => areOnPath('rabbitmq-server', 'erl', 'epmd', 'setpriv'),
   kcat: () => areOnPath('kcat', 'setpriv'),
   'oauth2-proxy': () => areOnPath('oauth2-proxy', 'redis-server', 'setpriv'),
   'Docker Compose': () => areOnPath('dockerd', 'docker', 'docker-compose', 'iptables', 'prometheus'),

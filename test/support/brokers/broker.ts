@@ -9,7 +9,7 @@ import { type CleanupScope, Cleanups, until } from '../processes.ts';
 
 export const USERNAME = 'publisher';
 /** RabbitMQ is slow to start on a loaded machine. */
-const START_MS = 120_000;
+const START_MS = 300_000;
 
 export interface BrokerOptions {
   /** Accepts only TLS, with a certificate for 127.0.0.1 from a new CA. */

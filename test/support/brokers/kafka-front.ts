@@ -1,5 +1,5 @@
-// A proxy for producers before each broker of librdkafka's mock cluster. It adds what the mock lacks: TLS, SASL, unknown
-// topics, a size limit, error codes and outages. The mock still parses and stores every accepted record batch.
+// A proxy for producers before each broker of librdkafka's mock cluster. It adds what the mock lacks: TLS, SASL,
+// unknown topics, a size limit, error codes and outages. The mock still stores every accepted record batch.
 import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
 import { connect, createServer, type Server, type Socket } from 'node:net';

@@ -26,6 +26,8 @@ export interface NatsOptions extends BrokerOptions {
 export interface TestNats extends TestBroker {
   /** `settings` are fields of JetStream's stream configuration. */
   create(name: string, settings?: object): Promise<TestDestination>;
+  /** Stores an empty message, as another writer would. */
+  append(subject: string): Promise<unknown>;
   /** Calls `$JS.API.OPERATION`, such as `STREAM.PURGE.LEDGER`. Throws if the response is an error. */
   call<Response>(operation: string, request?: object): Promise<Response>;
 }
@@ -85,6 +87,7 @@ export async function startNats(outer: CleanupScope, options: NatsOptions = {}):
     url,
     accessFlags,
     call,
+    append: (subject) => connection.request(subject, '', { timeout: REQUEST_MS }),
     destination,
     async create(name, settings) {
       await call(`STREAM.CREATE.${name}`, { name, subjects: [`${name}.>`], storage: 'file', ...settings });

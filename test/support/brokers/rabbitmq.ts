@@ -1,7 +1,9 @@
 // Runs one RabbitMQ node with its own epmd, both on loopback. A destination is a topic exchange and a quorum queue of
 // the same name.
+import { execFile } from 'node:child_process';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { promisify } from 'node:util';
 import { type Channel, connect, type GetMessage } from 'amqplib';
 import { freePorts } from '../../../cmd/testkit/dev-cluster.ts';
 import type { CleanupScope } from '../processes.ts';
@@ -16,7 +18,8 @@ import {
   USERNAME,
 } from './broker.ts';
 
-/** Distribution stays on loopback. Idle schedulers sleep instead of spinning, which would starve the other processes. */
+const NODE_NAME = 'test@localhost';
+/** Distribution stays on loopback. Idle schedulers sleep instead of spinning, which would starve other processes. */
 const ERLANG_FLAGS = '-kernel inet_dist_use_interface {127,0,0,1} +sbwt none +sbwtdcpu none +sbwtdio none';
 /** How many messages the reader requests at once. */
 const READ_BATCH = 500;
@@ -24,6 +27,8 @@ const READ_BATCH = 500;
 export interface TestRabbitMq extends TestBroker {
   /** `settings` are arguments of the queue, such as `x-max-length`. */
   create(name: string, settings?: object): Promise<TestDestination>;
+  /** Raises or clears the disk alarm, which blocks every publisher, by changing the required free space. */
+  setDiskAlarm(state: 'raised' | 'cleared'): Promise<void>;
   /** Runs `use` with a channel on a new connection, which is closed afterwards. */
   withChannel<Result>(use: (channel: Channel) => Promise<Result>): Promise<Result>;
 }
@@ -36,7 +41,8 @@ export async function startRabbitMq(outer: CleanupScope, options: BrokerOptions 
   await writeFile(join(directory, 'plugins'), '[].\n');
   const epmd = new ServerProcess(scope, ['epmd', '-d', '-port', String(epmdPort), '-address', '127.0.0.1']);
   await epmd.start(() => epmd.log.includes('epmd running'));
-  const server = new ServerProcess(scope, ['rabbitmq-server'], environment(directory, { epmdPort, peerPort }));
+  const env = environment(directory, { epmdPort, peerPort });
+  const server = new ServerProcess(scope, ['rabbitmq-server'], env);
 
   const protocol = tls ? 'amqps' : 'amqp';
   const login = options.password === undefined ? {} : { username: USERNAME, password: options.password };
@@ -75,6 +81,12 @@ export async function startRabbitMq(outer: CleanupScope, options: BrokerOptions 
     url,
     accessFlags,
     withChannel,
+    async setDiskAlarm(state) {
+      // This is the call of `rabbitmqctl set_disk_free_limit`, which takes much longer to start.
+      const call = `ok = rpc:call('${NODE_NAME}', rabbit_disk_monitor, set_disk_free_limit, [${state === 'raised' ? 1e18 : 1}]), halt().`;
+      const flags = ['-sname', 'control@localhost', '-dist_listen', 'false', '-noshell', ...ERLANG_FLAGS.split(' ')];
+      await promisify(execFile)('setpriv', ['--pdeathsig=KILL', 'erl', ...flags, '-eval', call], { env });
+    },
     destination,
     create: (name, settings) =>
       withChannel(async (channel) => {
@@ -125,7 +137,7 @@ function environment(directory: string, ports: { readonly epmdPort: number; read
     ERL_CRASH_DUMP_SECONDS: '0',
     ERL_EPMD_PORT: String(ports.epmdPort),
     ERL_EPMD_ADDRESS: '127.0.0.1',
-    RABBITMQ_NODENAME: 'test@localhost',
+    RABBITMQ_NODENAME: NODE_NAME,
     RABBITMQ_DIST_PORT: String(ports.peerPort),
     RABBITMQ_CONF_ENV_FILE: '/dev/null',
     RABBITMQ_CONFIG_FILE: join(directory, 'rabbitmq.conf'),
