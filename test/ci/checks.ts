@@ -37,6 +37,7 @@ export const BUG_FILES: Readonly<Record<string, readonly Catcher[]>> = {
   'checking/exhaustive/planted-bugs': ['exhaustive'],
   'checking/model/membership-bugs': ['plays'],
   'checking/model/planted-bugs': ['model'],
+  'processes/publish/planted-bugs': ['publisher'],
 };
 
 /** `.ci/run --all` runs these, except for the shortened ones. The short form selects among them. */

@@ -26,6 +26,7 @@ import { OPERATION_BUGS } from './operation-bugs.ts';
 import { OVERLOAD_BUGS } from './overload-bugs.ts';
 import { PACK_BUGS } from './pack-bugs.ts';
 import { PAUSE_BUGS } from './pause-bugs.ts';
+import { PUBLISHER_BUGS } from './publisher-bugs.ts';
 import { RAFT_BUGS } from './raft-bugs.ts';
 import { RECONCILE_BUGS } from './reconcile-bugs.ts';
 import { RECOVERY_BUGS } from './recovery-bugs.ts';
@@ -37,7 +38,7 @@ import { SCOPED_TAIL_BUGS } from './scoped-tail-bugs.ts';
 import { SDK_BUGS } from './sdk-bugs.ts';
 import { SITE_LOSS_BUGS } from './site-loss-bugs.ts';
 
-export type Catcher = 'simulator' | 'unit' | 'crashStates' | 'exhaustive' | 'model' | 'plays' | 'chaos' | 'siteLoss';
+export type Catcher = 'simulator' | 'unit' | 'crashStates' | 'exhaustive' | 'model' | 'plays' | 'chaos' | 'siteLoss' | 'publisher';
 
 export type PlantedBug<By extends Catcher = never> = Bug & Required<Pick<Bug, By>> & { readonly name: string };
 
@@ -75,6 +76,7 @@ export const BANK: readonly PlantedBug[] = [
   PAUSE_BUGS,
   REPLACES_BUGS,
   REGRESSION_BUGS,
+  PUBLISHER_BUGS,
 ].flatMap((bugs) => Object.entries<Bug>(bugs).map(([name, bug]) => ({ name, ...bug })));
 
 /** Adds these traits to the needs of each bug. */

@@ -1,0 +1,44 @@
+// Checks that the scenarios of this folder fail with the publisher's planted bugs.
+import assert from 'node:assert/strict';
+import { describe, test } from 'node:test';
+import { caughtBy } from '../../planted-bugs/bank.ts';
+import { withBuggyCommand } from '../../planted-bugs/plant.ts';
+import { selectedBugs } from '../../runner/selected-bugs.ts';
+import { startNats } from '../../support/brokers/nats.ts';
+import { startRabbitMq } from '../../support/brokers/rabbitmq.ts';
+import { TestPostgres } from '../../support/postgres.ts';
+import { needs } from '../../support/prerequisites.ts';
+import { type CleanupScope, Cleanups } from '../../support/processes.ts';
+import { killedBroker } from './broker-scenarios.ts';
+import { overtakenBatch, unroutableMessage } from './planted-scenarios.ts';
+import { type Rig, twoDatabases } from './publishers.ts';
+
+type Parts = Omit<Rig, 'broker'>;
+
+const SCENARIOS = {
+  killedBroker: {
+    skip: needs('NATS'),
+    run: async (scope: CleanupScope, parts: Parts) => killedBroker(scope, { ...parts, broker: await startNats(scope) }),
+  },
+  overtakenBatch: {
+    skip: needs('NATS'),
+    run: async (scope: CleanupScope, parts: Parts) => overtakenBatch(scope, { ...parts, broker: await startNats(scope) }),
+  },
+  unroutableMessage: {
+    skip: needs('RabbitMQ'),
+    run: async (scope: CleanupScope, parts: Parts) => unroutableMessage(scope, { ...parts, broker: await startRabbitMq(scope) }),
+  },
+};
+
+describe("what the publisher's tests catch", { skip: needs('PostgreSQL') }, () => {
+  for (const bug of selectedBugs(caughtBy('publisher'))) {
+    const { skip, run } = SCENARIOS[bug.publisher.scenario];
+    test(`${bug.name}: ${bug.story}`, { skip }, () =>
+      withBuggyCommand(bug, async (program) => {
+        const scope = new Cleanups();
+        const scenario = async () => run(scope, { program, databases: await twoDatabases(await TestPostgres.start(scope)) });
+        await assert.rejects(scenario, new RegExp(bug.publisher.message)).finally(() => scope.run());
+      }),
+    );
+  }
+});
