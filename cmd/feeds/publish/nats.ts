@@ -6,7 +6,15 @@
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { createConnection } from 'node:net';
-import { connect, errors, headers, jwtAuthenticator, type NatsConnection, type NodeConnectionOptions } from '@nats-io/transport-node';
+import {
+  connect,
+  errors,
+  headers,
+  jwtAuthenticator,
+  type MsgHdrs,
+  type NatsConnection,
+  type NodeConnectionOptions,
+} from '@nats-io/transport-node';
 import {
   ACKNOWLEDGEMENT_MS,
   type Address,
@@ -17,7 +25,6 @@ import {
   type Connect,
   type ConnectionSettings,
   ID_HEADER,
-  type Message,
   type MessageBatch,
   Refusal,
   reasonOf,
@@ -122,9 +129,17 @@ interface Position {
   readonly stored: Map<number, { readonly generation: string; readonly offset: number }>;
 }
 
+interface Write {
+  readonly subject: string;
+  readonly body: Buffer;
+  readonly fields: MsgHdrs;
+  /** The sequence that it gets if its conditions hold. */
+  readonly sequence: number;
+}
+
 interface Published {
   readonly count: number;
-  /** Whether the next message has failed. It may have been stored all the same. */
+  /** Whether a later message has failed. The stream may have more than `count` all the same. */
   readonly isRefused: boolean;
 }
 
@@ -209,40 +224,64 @@ class StreamConnection implements BrokerConnection {
   }
 
   async #publish({ partition, generation, messages }: MessageBatch, lastSequence: number): Promise<Published> {
-    const { stream, subject } = this.#target;
+    // No id is used twice, because the server would acknowledge a repeated one without storing its message.
+    const prefix = `${generation}.${randomBytes(8).toString('hex')}.`;
     // Each replica compares the id with one in its memory. After a restart it can lack that id, and would then silently
     // skip all later messages. Without that condition, only one message may be in flight.
     const isChained = !this.#isReplicated;
-    // No id is used twice, because the server would acknowledge a repeated one without storing its message.
-    const prefix = `${generation}.${randomBytes(8).toString('hex')}.`;
-    const publish = async ({ id, body }: Message, at: number): Promise<void> => {
+    const writes = messages.map(({ id, body }, at): Write => {
       const fields = headers();
       fields.append(ID_HEADER, id);
       fields.append('Nats-Msg-Id', `${prefix}${at}`);
-      fields.append('Nats-Expected-Stream', stream);
       fields.append('Nats-Expected-Last-Sequence', String(lastSequence + at));
-      if (isChained && at > 0) fields.append('Nats-Expected-Last-Msg-Id', `${prefix}${at - 1}`);
-      const { seq, duplicate, error } = await this.#request(`${subject}.${partition}`, body, fields);
-      if (error !== undefined) throw this.#refusal(error);
-      if (seq !== lastSequence + at + 1 || duplicate === true) throw this.#conflict(`it has the sequence ${seq}`);
-      this.#onStored(seq);
-    };
-    const inFlight = isChained ? messages.map(publish) : [];
-    await Promise.allSettled(inFlight);
+      if (at === 0) fields.append('Nats-Expected-Stream', this.#target.stream);
+      else if (isChained) fields.append('Nats-Expected-Last-Msg-Id', `${prefix}${at - 1}`);
+      return { subject: `${this.#target.subject}.${partition}`, body, fields, sequence: lastSequence + at + 1 };
+    });
+    return isChained ? this.#writeChain(writes) : this.#writeInTurn(writes);
+  }
+
+  /** The acknowledgement of the last message implies all others. The response to the first has the cause of a refusal. */
+  async #writeChain(writes: readonly Write[]): Promise<Published> {
+    const [first, last] = await Promise.allSettled(
+      writes
+        .map((write, at) => (at === 0 || at === writes.length - 1 ? this.#write(write) : this.#writeUnacknowledged(write)))
+        .filter((response) => response !== undefined),
+    );
+    if (first?.status === 'rejected') throw first.reason;
+    return last?.status === 'rejected' ? { count: 1, isRefused: true } : { count: writes.length, isRefused: false };
+  }
+
+  async #writeInTurn(writes: readonly Write[]): Promise<Published> {
     const endsAt = performance.now() + TURN_MS;
-    for (const [at, message] of messages.entries()) {
-      if (!isChained && at > 0 && performance.now() > endsAt) return { count: at, isRefused: false };
+    for (const [at, write] of writes.entries()) {
+      if (at > 0 && performance.now() > endsAt) return { count: at, isRefused: false };
       try {
-        await (inFlight[at] ?? publish(message, at));
+        await this.#write(write);
       } catch (error) {
         if (at === 0) throw error;
         return { count: at, isRefused: true };
       }
     }
-    return { count: messages.length, isRefused: false };
+    return { count: writes.length, isRefused: false };
   }
 
-  async #request(subject: string, body: string | Buffer, fields?: ReturnType<typeof headers>): Promise<Reply> {
+  async #write({ subject, body, fields, sequence }: Write): Promise<void> {
+    const { seq, duplicate, error } = await this.#request(subject, body, fields);
+    if (error !== undefined) throw this.#refusal(error);
+    if (seq !== sequence || duplicate === true) throw this.#conflict(`it has the sequence ${seq}`);
+    this.#onStored(seq);
+  }
+
+  #writeUnacknowledged({ subject, body, fields }: Write): undefined {
+    try {
+      this.#nats.publish(subject, body, { headers: fields });
+    } catch {
+      // The client refuses a message above `max_payload`. That breaks the chain, so its last message fails.
+    }
+  }
+
+  async #request(subject: string, body: string | Buffer, fields?: MsgHdrs): Promise<Reply> {
     try {
       return (await this.#nats.request(subject, body, { timeout: ACKNOWLEDGEMENT_MS, ...(fields && { headers: fields }) })).json<Reply>();
     } catch (cause) {
