@@ -43,6 +43,8 @@ export class BrokerLink {
   #addresses: readonly Address[];
   #connection: BrokerConnection | undefined;
   #opening: Promise<BrokerConnection> | undefined;
+  #batchesInFlight = 0;
+  #batchesAcknowledged = 0;
 
   constructor(settings: LinkSettings, connect: Connect) {
     this.#settings = settings;
@@ -50,14 +52,36 @@ export class BrokerLink {
     this.#addresses = settings.target.addresses;
   }
 
-  /** As `BrokerConnection.check`. */
+  /** As `BrokerConnection.check`. A broker can drop one request in an election, so batches outweigh its silence. */
   async check(): Promise<void> {
-    await this.#call((connection) => connection.check(), { signal: this.#closing.signal, graceMs: 0 });
+    const stopping = { signal: this.#closing.signal, graceMs: 0 };
+    const connection = await this.#connectedWithin(stopping);
+    const acknowledged = this.#batchesAcknowledged;
+    try {
+      await within(connection.check(), { ...stopping, timeoutMs: ACKNOWLEDGEMENT_MS });
+    } catch (cause) {
+      const isUnanswered = !(cause instanceof BrokerError);
+      if (isUnanswered && this.#batchesAcknowledged > acknowledged) return;
+      // A batch in flight has its own timeout.
+      if (!(cause instanceof Refusal || (isUnanswered && this.#batchesInFlight > 0))) connection.close();
+      throw this.#explained(cause);
+    }
   }
 
   /** As `BrokerConnection.send`. */
-  send(batch: MessageBatch, signal: AbortSignal): Promise<number> {
-    return this.#call((connection) => connection.send(batch), { signal, graceMs: STOPPING_MS });
+  async send(batch: MessageBatch, signal: AbortSignal): Promise<number> {
+    const connection = await this.#connectedWithin({ signal, graceMs: 0 });
+    this.#batchesInFlight++;
+    try {
+      const count = await within(connection.send(batch), { timeoutMs: ACKNOWLEDGEMENT_MS, signal, graceMs: STOPPING_MS });
+      this.#batchesAcknowledged++;
+      return count;
+    } catch (cause) {
+      if (!(cause instanceof Refusal)) connection.close();
+      throw this.#explained(cause);
+    } finally {
+      this.#batchesInFlight--;
+    }
   }
 
   close(): void {
@@ -69,17 +93,15 @@ export class BrokerLink {
     return BROKER_NAMES[this.#settings.target.broker];
   }
 
-  async #call<T>(call: (connection: BrokerConnection) => Promise<T>, stopping: Stopping): Promise<T> {
-    const connection = await within(this.#connected(), { ...stopping, graceMs: 0 });
+  #explained(cause: unknown): unknown {
+    if (cause instanceof CommandError || LedgerlineError.is(cause)) return cause;
+    return new BrokerError(`a request to ${this.#name} failed: ${reasonOf(cause)}`, 'check the broker and its log', cause);
+  }
+
+  async #connectedWithin(stopping: Stopping): Promise<BrokerConnection> {
+    const connection = await within(this.#connected(), stopping);
     stopping.signal.throwIfAborted();
-    try {
-      return await within(call(connection), { ...stopping, timeoutMs: ACKNOWLEDGEMENT_MS });
-    } catch (cause) {
-      if (cause instanceof Refusal) throw cause;
-      connection.close();
-      if (cause instanceof CommandError || LedgerlineError.is(cause)) throw cause;
-      throw new BrokerError(`a request to ${this.#name} failed: ${reasonOf(cause)}`, 'check the broker and its log', cause);
-    }
+    return connection;
   }
 
   async #connected(): Promise<BrokerConnection> {

@@ -57,7 +57,7 @@ export interface BrokerConnection {
    * rejection other than a `Refusal`, the connection is discarded.
    */
   send(batch: MessageBatch): Promise<number>;
-  /** Rejects unless the destination is still usable. The connection is then treated as after `send`. */
+  /** Rejects unless the destination is still usable. It may run while batches are in flight. */
   check(): Promise<unknown>;
   /** Does not wait for the broker. */
   close(): void;
