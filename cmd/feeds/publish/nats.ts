@@ -38,6 +38,8 @@ const ERROR = { noMessage: 10037, tooLarge: 10054, noStream: 10059, otherStream:
 const PING_MS = 5_000;
 /** A batch for a replicated stream ends after this long, so that the other partitions get their turn. */
 const TURN_MS = 500;
+/** The waiting batches share this time, because the wait for a turn counts against `ACKNOWLEDGEMENT_MS`. */
+const ROUND_MS = 2_000;
 
 interface StreamConfig {
   readonly storage: string;
@@ -150,6 +152,8 @@ class StreamConnection implements BrokerConnection {
   #position: Position | undefined;
   /** The conditions cover the whole stream, so the batches of all partitions take turns. */
   #turn: Promise<unknown> = Promise.resolve();
+  /** The batches that have or await their turn. */
+  #batchCount = 0;
   #isReplicated = true;
   #isDiscarded = false;
 
@@ -172,7 +176,8 @@ class StreamConnection implements BrokerConnection {
     // After a takeover, the first conflict is expected.
     const attempts = () =>
       this.#attempt(batch).catch((error) => (error instanceof Conflict ? this.#attempt(batch) : Promise.reject(error)));
-    const sending = this.#turn.then(attempts);
+    this.#batchCount++;
+    const sending = this.#turn.then(attempts).finally(() => this.#batchCount--);
     this.#turn = sending.catch(() => {});
     return sending;
   }
@@ -253,7 +258,7 @@ class StreamConnection implements BrokerConnection {
   }
 
   async #writeInTurn(writes: readonly Write[]): Promise<Published> {
-    const endsAt = performance.now() + TURN_MS;
+    const endsAt = performance.now() + Math.min(TURN_MS, ROUND_MS / this.#batchCount);
     for (const [at, write] of writes.entries()) {
       if (at > 0 && performance.now() > endsAt) return { count: at, isRefused: false };
       try {

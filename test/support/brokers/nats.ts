@@ -100,7 +100,7 @@ export async function startNats(outer: CleanupScope, options: NatsOptions = {}):
   };
 }
 
-async function readStream(call: TestNats['call'], name: string): Promise<BrokerMessage[]> {
+export async function readStream(call: TestNats['call'], name: string): Promise<BrokerMessage[]> {
   const { state } = await call<StreamInfo>(`STREAM.INFO.${name}`);
   const messages: BrokerMessage[] = [];
   while (messages.length < state.messages) {

@@ -1,0 +1,131 @@
+// Runs three nats-server processes as one JetStream cluster on loopback. Its streams have three replicas.
+import { join } from 'node:path';
+import { connect } from '@nats-io/transport-node';
+import { freePorts } from '../../../cmd/testkit/dev-cluster.ts';
+import { type CleanupScope, until } from '../processes.ts';
+import { type PlainBroker, prepareFiles, ServerProcess, type TestDestination } from './broker.ts';
+import { readStream } from './nats.ts';
+
+const SERVERS = 3;
+/** A cluster drops requests during an election, so they are repeated after this long. */
+const REQUEST_MS = 3_000;
+
+interface StreamInfo {
+  readonly state: { readonly messages: number };
+  readonly cluster: { readonly leader?: string };
+}
+
+interface Monitoring {
+  readonly account_details?: readonly { readonly stream_detail?: readonly (StreamInfo & { readonly name: string })[] }[];
+}
+
+type Ports = Readonly<Record<'client' | 'route' | 'monitor', number>>;
+
+export class NatsServer {
+  readonly name: string;
+  readonly address: string;
+  isRunning = false;
+  readonly #monitor: string;
+  readonly #process: ServerProcess;
+
+  constructor(scope: CleanupScope, { directory, ports, all }: { directory: string; ports: Ports; all: readonly Ports[] }) {
+    const routeOf = ({ route }: Ports) => `nats://127.0.0.1:${route}`;
+    this.name = `server-${all.indexOf(ports) + 1}`;
+    this.address = `127.0.0.1:${ports.client}`;
+    this.#monitor = `http://127.0.0.1:${ports.monitor}`;
+    this.#process = new ServerProcess(scope, [
+      ...['nats-server', '--name', this.name, '--addr', '127.0.0.1', '--port', `${ports.client}`, '--http_port', `${ports.monitor}`],
+      ...['--jetstream', '--store_dir', join(directory, this.name)],
+      ...['--cluster_name', 'test', '--cluster', routeOf(ports), '--routes', all.map(routeOf).join()],
+    ]);
+  }
+
+  async start(): Promise<void> {
+    await this.#process.start(() => this.#process.log.includes('Server is ready'));
+    this.isRunning = true;
+  }
+
+  kill(): Promise<void> {
+    this.isRunning = false;
+    return this.#process.kill();
+  }
+
+  /** Unlike `kill`, it lets the server take a snapshot, so that the next start replays nothing. */
+  async stop(): Promise<void> {
+    this.isRunning = false;
+    // Each line of its log starts with its process id.
+    process.kill(Number(/^\[(\d+)\] /m.exec(this.#process.log)?.[1]), 'SIGINT');
+    await until(`${this.name} stops`, () => this.#process.log.includes('Server Exiting'));
+    await this.#process.kill();
+  }
+
+  /** The number of messages in this server's own replica. The JetStream API reports only the leader's. */
+  async count(stream: string): Promise<number> {
+    const { account_details: accounts } = (await (await fetch(`${this.#monitor}/jsz?accounts=true&streams=true`)).json()) as Monitoring;
+    return accounts?.flatMap(({ stream_detail = [] }) => stream_detail).find(({ name }) => name === stream)?.state.messages ?? 0;
+  }
+}
+
+export interface NatsCluster extends PlainBroker {
+  readonly servers: readonly NatsServer[];
+  /** `settings` are fields of JetStream's stream configuration. */
+  create(name: string, settings?: object): Promise<TestDestination>;
+  /** Waits until the stream has a leader that runs. */
+  rolesOf(stream: string): Promise<{ readonly leader: NatsServer; readonly followers: readonly NatsServer[] }>;
+  /** Calls `$JS.API.OPERATION` once. Throws if the response is an error. */
+  callOnce<Response>(operation: string, request?: object): Promise<Response>;
+}
+
+export async function startNatsCluster(outer: CleanupScope): Promise<NatsCluster> {
+  const { scope, directory } = await prepareFiles(outer, {});
+  const free = await freePorts(3 * SERVERS);
+  const take = () => Number(free.pop());
+  const all = Array.from({ length: SERVERS }, () => ({ client: take(), route: take(), monitor: take() }));
+  const servers = all.map((ports) => new NatsServer(scope, { directory, ports, all }));
+  await Promise.all(servers.map((server) => server.start()));
+  const addresses = servers.map(({ address }) => address);
+  const reader = await connect({ servers: addresses, ignoreClusterUpdates: true, maxReconnectAttempts: -1, reconnectTimeWait: 100 });
+  scope.after(() => reader.close());
+
+  const callOnce = async <Response>(operation: string, request?: object): Promise<Response> => {
+    const reply = await reader.request(`$JS.API.${operation}`, request ? JSON.stringify(request) : '', { timeout: REQUEST_MS });
+    const response = reply.json<Response & { error?: { description: string } }>();
+    if (response.error !== undefined) throw new Error(`${operation}: ${response.error.description}`);
+    return response;
+  };
+  const call = <Response>(operation: string, request?: object) => retried(operation, () => callOnce<Response>(operation, request));
+  const url = `nats://${addresses.join()}`;
+  return {
+    ...{ kind: 'nats', url, accessFlags: [], servers, callOnce },
+    async create(name, settings) {
+      await call(`STREAM.CREATE.${name}`, { name, subjects: [`${name}.>`], storage: 'file', num_replicas: SERVERS, ...settings });
+      return {
+        name,
+        flags: ['--to', url, '--stream', name, '--subject', name],
+        count: async () => (await call<StreamInfo>(`STREAM.INFO.${name}`)).state.messages,
+        read: () => readStream(call, name),
+      };
+    },
+    rolesOf: (stream) =>
+      retried(`${stream} has a leader`, async () => {
+        const { cluster } = await callOnce<StreamInfo>(`STREAM.INFO.${stream}`);
+        const leader = servers.find(({ name, isRunning }) => isRunning && name === cluster.leader);
+        if (leader === undefined) throw new Error('it has none');
+        return { leader, followers: servers.filter((server) => server !== leader) };
+      }),
+  };
+}
+
+/** Repeats `attempt` until it resolves. After the timeout of `until`, it rejects with the last failure. */
+async function retried<Result>(what: string, attempt: () => Promise<Result>): Promise<Result> {
+  let last: Promise<Result> | undefined;
+  const succeeds = () => {
+    last = attempt();
+    return last.then(
+      () => true,
+      () => false,
+    );
+  };
+  await until(what, succeeds).catch(() => {});
+  return last ?? attempt();
+}
