@@ -1,5 +1,5 @@
 // A proxy for producers before each broker of librdkafka's mock cluster. It adds what the mock lacks: TLS, SASL,
-// unknown topics, a size limit, error codes and outages. The mock still stores every accepted record batch.
+// unknown topics, cleanup policies, a size limit, error codes and outages. The mock stores every accepted record batch.
 import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
 import { connect, createServer, type Server, type Socket } from 'node:net';
@@ -14,6 +14,7 @@ export const KAFKA_ERRORS = {
   UNKNOWN_TOPIC_OR_PARTITION: 3,
   MESSAGE_TOO_LARGE: 10,
   NOT_ENOUGH_REPLICAS: 19,
+  TOPIC_AUTHORIZATION_FAILED: 29,
   UNSUPPORTED_SASL_MECHANISM: 33,
   UNSUPPORTED_VERSION: 35,
   KAFKA_STORAGE_ERROR: 56,
@@ -25,12 +26,15 @@ const PRODUCE = { key: 0, version: 7 };
 const METADATA = { key: 3, version: 4 };
 const SASL_HANDSHAKE = { key: 17, version: 1 };
 const API_VERSIONS = { key: 18, version: 1 };
+const DESCRIBE_CONFIGS = { key: 32, version: 2 };
 const SASL_AUTHENTICATE = { key: 36, version: 1 };
 /** The mock's version differs from ours only by the request's last field and the response's first. */
 const MOCK_METADATA = { key: 3, version: 2 };
 const NO_THROTTLE = int32(0);
 /** A partition's result in a Produce response has an index, an error code, and these bytes of offsets and a time. */
 const POSITION_BYTES = 24;
+/** The fields of a setting after its value: writable, set on the topic, not sensitive, and without synonyms. */
+const SETTING_FLAGS = struct(Buffer.of(0, 1, 0), array([]));
 /** Kafka's default `message.max.bytes`. */
 const BATCH_BYTES_MAX = 1_048_588;
 
@@ -48,6 +52,8 @@ interface Session {
 export class KafkaFront {
   /** The topics that exist. As with Kafka's defaults, a client that allows automatic creation adds to them. */
   readonly topics = new Set<string>();
+  /** The `cleanup.policy` of a topic if it is not `delete`, or the error code for a request of it. */
+  readonly cleanupPolicies = new Map<string, string | number>();
   /** Every value of `acks` that a producer has sent. */
   readonly acks = new Set<number>();
   /** Every mechanism with which a client has authenticated. */
@@ -147,7 +153,7 @@ export class KafkaFront {
   async #answer(session: Session, { key, version }: Api, request: WireReader): Promise<Buffer> {
     const is = (api: Api) => key === api.key && version === api.version;
     if (key === API_VERSIONS.key) {
-      const apis = [PRODUCE, METADATA, SASL_HANDSHAKE, API_VERSIONS, SASL_AUTHENTICATE];
+      const apis = [PRODUCE, METADATA, SASL_HANDSHAKE, API_VERSIONS, DESCRIBE_CONFIGS, SASL_AUTHENTICATE];
       const offered = array(apis.map((api) => struct(int16(api.key), int16(api.version), int16(api.version))));
       return is(API_VERSIONS) ? struct(int16(0), offered, NO_THROTTLE) : struct(int16(KAFKA_ERRORS.UNSUPPORTED_VERSION), offered);
     }
@@ -155,6 +161,7 @@ export class KafkaFront {
     if (is(SASL_AUTHENTICATE)) return this.#authenticate(session, request.bytes().toString());
     if (session.isAuthenticated && is(METADATA)) return this.#metadata(session, request);
     if (session.isAuthenticated && is(PRODUCE)) return this.#produce(session, request);
+    if (session.isAuthenticated && is(DESCRIBE_CONFIGS)) return this.#describeConfigs(request);
     throw new Error(`unexpected request ${key}, version ${version}`);
   }
 
@@ -189,6 +196,18 @@ export class KafkaFront {
     const clusterAndController = struct(string(response.string()), response.take(4));
     const errors = unknown.map((name) => struct(int16(KAFKA_ERRORS.UNKNOWN_TOPIC_OR_PARTITION), string(name), Buffer.of(0), array([])));
     return struct(NO_THROTTLE, array(brokers), clusterAndController, int32(response.int32() + errors.length), response.take(), ...errors);
+  }
+
+  /** The only setting of a topic is `cleanup.policy`. */
+  #describeConfigs(request: WireReader): Buffer {
+    const results = request.array(() => {
+      const [type, topic, keys] = [request.take(1), request.string(), request.array(() => request.string())];
+      const policy = this.cleanupPolicies.get(topic) ?? 'delete';
+      if (typeof policy === 'number') return struct(int16(policy), string(null), type, string(topic), array([]));
+      const settings = keys.filter((key) => key === 'cleanup.policy').map((key) => struct(string(key), string(policy), SETTING_FLAGS));
+      return struct(int16(0), string(null), type, string(topic), array(settings));
+    });
+    return struct(NO_THROTTLE, array(results));
   }
 
   /** Forwards each record batch alone, because Kafka accepts or rejects each one alone. */

@@ -1,0 +1,117 @@
+// Destinations that would lose what they acknowledge or that stop responding, and an instance that must not write.
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { type AddressInfo, createServer, type Socket } from 'node:net';
+import { after, before, describe, test } from 'node:test';
+import { startKafka, type TestKafka } from '../../support/brokers/kafka.ts';
+import { KAFKA_ERRORS } from '../../support/brokers/kafka-front.ts';
+import { startNats, type TestNats } from '../../support/brokers/nats.ts';
+import { TestPostgres } from '../../support/postgres.ts';
+import { NEWER_NODE, needs } from '../../support/prerequisites.ts';
+import { Cleanups } from '../../support/processes.ts';
+import { offsetsOf, type Rig, retries, shopOf, twoDatabases } from './publishers.ts';
+
+describe('the destination of a publisher on NATS', { skip: needs('NATS', 'PostgreSQL'), concurrency: 2 }, () => {
+  const cleanups = new Cleanups();
+  let rig: Rig<TestNats>;
+  before(async () => {
+    rig = { databases: await twoDatabases(await TestPostgres.start(cleanups)), broker: await startNats(cleanups) };
+  });
+  after(() => cleanups.run());
+
+  // The client of NATS never closes a socket on which no greeting has arrived, and each attempt used to leave one.
+  test('accumulates no sockets if it accepts connections and stays silent', async (context) => {
+    const shop = await shopOf(context, rig, { name: 'silent', partitions: 1 });
+    const sockets: Socket[] = [];
+    const silent = createServer((socket) => sockets.push(socket.on('error', () => {}).resume()));
+    await once(silent.listen(0, '127.0.0.1'), 'listening');
+    shop.scope.after(async () => void silent.close());
+    const instance = shop.start(`--to nats://127.0.0.1:${(silent.address() as AddressInfo).port}`);
+    await retries(instance, /cannot connect to NATS/);
+    // An attempt that starts before the client has reported its first timeout leaves a second socket.
+    const isSettled = async () => sockets.length >= 3 && sockets.slice(2).some(({ closed }) => closed);
+    await shop.waitFor('the socket of a later attempt is closed', isSettled);
+    await instance.stop();
+  });
+
+  // Such a stream acknowledges a message that no consumer wants, and deletes it.
+  test('is refused if it has interest retention', async (context) => {
+    const destination = await rig.broker.create('interest', { retention: 'interest' });
+    const shop = await shopOf(context, rig, { name: 'interest', destination, partitions: 1 });
+    await retries(shop.start(), /was not published: .*interest retention/);
+    const { state } = await rig.broker.call<{ state: { last_seq: number } }>('STREAM.INFO.interest');
+    assert.deepEqual([state.last_seq, (await shop.partitions())[0]?.checkpoint], [0, 0]);
+  });
+
+  // The last message was of another generation, so the instance used to send its batch again after that message.
+  test('receives nothing from a frozen instance once its successor has written after a move', async (context) => {
+    const broker = await startNats(context);
+    const shop = await shopOf(context, { ...rig, broker }, { name: 'frozen', partitions: 1 });
+    const frozen = shop.start();
+    await shop.catchesUp();
+    // The instance freezes with offset 2 in flight, which the stream then refuses because of this message.
+    await broker.append('frozen.other');
+    broker.freeze();
+    try {
+      await shop.payments.pay(1);
+      const renewals = new Set<string>();
+      const renewedAt = async () => JSON.parse((await shop.status('-o', 'json')).out).publishers[0].holder.renewedAt;
+      await shop.waitFor('the lease is renewed twice', async () => renewals.add(await renewedAt()).size > 2);
+      frozen.kill('SIGSTOP');
+    } finally {
+      broker.thaw();
+    }
+    await shop.payments.pay(2);
+    assert.equal((await shop.move('--offset 4')).code, 0);
+    const successor = shop.start();
+    await shop.catchesUp();
+    await successor.stop();
+    frozen.kill('SIGCONT');
+    await shop.payments.pay(1);
+    await shop.catchesUp();
+    await frozen.stop();
+    const stored = (await shop.destination.read()).filter(({ headers }) => 'Ledgerline-Id' in headers);
+    assert.deepEqual(offsetsOf(stored), [1, 4, 5]);
+  });
+});
+
+describe('the destination of a publisher on Kafka', { skip: needs('kcat', 'a newer Node.js', 'PostgreSQL'), concurrency: 2 }, () => {
+  const cleanups = new Cleanups();
+  let rig: Rig<TestKafka>;
+  before(async () => {
+    rig = { databases: await twoDatabases(await TestPostgres.start(cleanups)), node: NEWER_NODE, broker: await startKafka(cleanups) };
+  });
+  after(() => cleanups.run());
+
+  // The probe used to ask only whether the client was closed, which it never is by itself.
+  test('fails /readyz of an idle publisher while it is down', async (context) => {
+    const broker = await startKafka(context);
+    const shop = await shopOf(context, { ...rig, broker }, { name: 'idle', partitions: 1 });
+    const [, port] = await shop.start('--listen 0').logs(/"feed-listening","port":(\d+)/);
+    const responds = (status: number) =>
+      shop.waitFor(`/readyz responds ${status}`, async () => (await fetch(`http://127.0.0.1:${port}/readyz`)).status === status);
+    await shop.catchesUp();
+    await responds(200);
+    await broker.kill();
+    await responds(503);
+    await broker.restart();
+    await responds(200);
+  });
+
+  test('is refused until it is no longer compacted', async (context) => {
+    const shop = await shopOf(context, rig, { name: 'compacted', partitions: 1 });
+    rig.broker.front.cleanupPolicies.set('compacted', 'compact,delete');
+    const instance = shop.start();
+    await retries(instance, /was not published: the topic compacted is compacted/);
+    assert.equal(await shop.destination.count(), 0);
+    rig.broker.front.cleanupPolicies.delete('compacted');
+    await shop.checkComplete();
+  });
+
+  test('is used with a warning if its cleanup policy cannot be read', async (context) => {
+    const shop = await shopOf(context, rig, { name: 'unreadable', partitions: 1 });
+    rig.broker.front.cleanupPolicies.set('unreadable', KAFKA_ERRORS.TOPIC_AUTHORIZATION_FAILED);
+    await shop.start().logs(/"publisher-topic-unchecked","reason":"[^"]*authoriz.*DescribeConfigs/i);
+    await shop.checkComplete({ isCalm: true });
+  });
+});
