@@ -56,6 +56,7 @@ interface Reply {
   readonly duplicate?: boolean;
   readonly state?: { readonly last_seq: number };
   readonly config?: StreamConfig;
+  readonly cluster?: { readonly leader?: string };
   readonly message?: { readonly hdrs?: string; readonly data?: string };
 }
 
@@ -185,7 +186,7 @@ class StreamConnection implements BrokerConnection {
   /** Resolves with the stream's last sequence. */
   async check(): Promise<number> {
     const { stream } = this.#target;
-    const { state, config, error } = await this.#request(`$JS.API.STREAM.INFO.${stream}`, '');
+    const { state, config, cluster, error } = await this.#request(`$JS.API.STREAM.INFO.${stream}`, '');
     if (state === undefined || config === undefined) throw this.#refusal(error);
     const flaw = flawOf(config);
     if (flaw !== undefined)
@@ -194,6 +195,9 @@ class StreamConnection implements BrokerConnection {
         'create it with file storage, limits retention and the defaults for the rest',
       );
     this.#isReplicated = config.num_replicas > 1;
+    // A server without a quorum responds with the state of its own replica.
+    if (this.#isReplicated && cluster?.leader === undefined)
+      throw new BrokerError(`the stream ${stream} has no leader`, 'check that a majority of its servers run, and reach each other');
     return state.last_seq;
   }
 

@@ -7,6 +7,7 @@ import { describe, test } from 'node:test';
 import { BrokerLink } from '../../../cmd/feeds/publish/broker-link.ts';
 import { parseTarget } from '../../../cmd/feeds/publish/broker-target.ts';
 import { natsConnector } from '../../../cmd/feeds/publish/nats.ts';
+import { startNats } from '../../support/brokers/nats.ts';
 import { startNatsCluster } from '../../support/brokers/nats-cluster.ts';
 import { TestPostgres } from '../../support/postgres.ts';
 import { needs } from '../../support/prerequisites.ts';
@@ -72,6 +73,28 @@ describe('a publisher to a cluster of NATS', { skip: needs('NATS', 'PostgreSQL')
     await shop.payments.during(shop.progresses);
     await shop.catchesUp('--database', databases[1]);
     await shop.checkComplete();
+  });
+
+  // Such a server refuses to read a message, which used to count as the stream's refusal and kept the connection. It
+  // still describes the stream, which used to pass the probe.
+  test('leaves a server without a quorum for the next address', async (context) => {
+    const scope = scopeOf(context);
+    // The single server stands for the majority, from which the first address is cut off.
+    const [cluster, majority] = [await startNatsCluster(scope), await startNats(scope)];
+    await cluster.create('quorum');
+    const destination = await majority.create('quorum');
+    const [survivor = assert.fail()] = (await cluster.rolesOf('quorum')).followers;
+    const link = () => linkTo(scope, 'quorum', [survivor.address, new URL(majority.url).host]);
+    const [busy, idle] = [link(), link()];
+    await Promise.all([busy.check(), idle.check()]);
+    for (const server of cluster.servers) if (server !== survivor) await server.kill();
+    const readMessage = () => cluster.callOnce('STREAM.MSG.GET.quorum', { seq: 1 }).catch(String);
+    await until('the server reports that it has no quorum', async () => /unavailable/.test(String(await readMessage())));
+    await assert.rejects(busy.send([1, 2, 3]), /unavailable|no leader/);
+    assert.equal(await busy.send([1, 2, 3]), 3);
+    assert.equal(await destination.count(), 3);
+    await assert.rejects(idle.check(), /unavailable|no leader/);
+    await idle.check();
   });
 
   // Each message used to expect the id of the one before it. The follower forgot that id, and skipped all later ones.
