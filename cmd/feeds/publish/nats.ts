@@ -250,7 +250,7 @@ class StreamConnection implements BrokerConnection {
     return isChained ? this.#writeChain(writes) : this.#writeInTurn(writes);
   }
 
-  /** The acknowledgement of the last message implies all others. The response to the first has the cause of a refusal. */
+  /** The acknowledgement of the last message implies all others. The first response has the cause of a refusal. */
   async #writeChain(writes: readonly Write[]): Promise<Published> {
     const [first, last] = await Promise.allSettled(
       writes
