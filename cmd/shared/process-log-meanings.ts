@@ -94,6 +94,7 @@ export const FEED_EVENTS: EventMeanings = {
   'publisher-prefix-outside-grant': ['warn', 'As `webhook-prefix-outside-grant`.'],
   'publisher-rewound': ['warn', 'As `webhook-rewound`.'],
   'publisher-without-checkpoint': ['warn', 'As `webhook-without-checkpoint`.'],
+  'publisher-destination-changed': ['warn', 'The events up to the checkpoint went to `previous`. Replay them if `destination` needs them.'],
   'publisher-resumed': ['info', 'The NATS stream already has the events up to `offset`, so they are not sent again.'],
   'publisher-oversize': ['warn', 'The broker refused the event at `offset` as too large, and has received a reference instead.'],
   'publisher-topic-unchecked': ['warn', 'The publisher cannot read the settings of the Kafka topic. Check that it is not compacted.'],

@@ -112,6 +112,7 @@ export const LONG = [
   'processes/upgrade/upgrade-last-release.test.ts',
   'processes/upgrade/cluster-format.test.ts',
   'processes/archive/recovery.test.ts',
+  'processes/publish/rabbitmq.test.ts',
   'processes/restore/standby.test.ts',
   'processes/real-disk/node.test.ts',
   'processes/object-stores/conformance-ceph.test.ts',

@@ -212,6 +212,16 @@ export class DeliveryRecords {
     });
   }
 
+  /** Records a description of where the events go, and returns the previous one. */
+  replaceDestination(destination: string): Promise<string | undefined> {
+    return this.#writeOnce(async (records) => {
+      const key = `${prefixOf(this.#identity)}/destination`;
+      const previous = await records.get(key);
+      await records.set(key, destination);
+      return previous;
+    });
+  }
+
   /** The first origin is the first checkpoint, so a new database that starts there has the same generation. */
   async #setOrigin(records: Records, partition: number, origin: string): Promise<void> {
     if (this.#identity.kind.hasGenerations) await records.set(this.#originKey(partition), origin);

@@ -1,6 +1,7 @@
 // The connection of a publisher, which all its partitions share. It connects on demand, tries the addresses in turn,
 // bounds every wait, and discards a connection whose state is unknown.
 import { LedgerlineError } from '@ledgerline/client';
+import { isLoopback } from '../../gateway/hosts.ts';
 import { CommandError } from '../../shared/exit.ts';
 import {
   ACKNOWLEDGEMENT_MS,
@@ -137,15 +138,27 @@ export class BrokerLink {
   }
 
   #unreachable(address: Address, cause: unknown): BrokerError {
-    const { broker, usesTls } = this.#settings.target;
     const reason = reasonOf(cause);
-    const [toPlaintext, toTls] = broker === 'rabbitmq' ? ['use amqp://', 'use amqps://'] : ['add --allow-plaintext', 'add --broker-ca'];
-    const transport = usesTls ? `If it has no TLS, ${toPlaintext}` : `If it requires TLS, ${toTls}`;
     const hint = NOT_TRUSTED.test(reason)
       ? "give --broker-ca the broker's authority, and --to a name or address that its certificate has"
-      : `check --to, and that the broker runs. ${transport}`;
+      : `check --to, and that the broker runs. ${mismatchHint(this.#settings)}`;
     return new BrokerError(`cannot connect to ${this.#name} at ${addressText(address)}: ${reason}`, hint, cause);
   }
+}
+
+/** A broker that expects other security settings often just closes the connection. */
+function mismatchHint({ target: { broker, usesTls, addresses, allowsPlaintext }, caFile, credentialsFile }: LinkSettings): string {
+  const isAmqp = broker === 'rabbitmq';
+  const toPlaintext = [
+    isAmqp && 'use amqp://',
+    caFile !== undefined && 'remove --broker-ca',
+    !allowsPlaintext && !addresses.every(({ host }) => isLoopback(host)) && 'add --allow-plaintext',
+  ];
+  const transport = usesTls
+    ? `If it has no TLS, ${toPlaintext.filter(Boolean).join(' and ')}`
+    : `If it requires TLS, ${isAmqp ? 'use amqps://' : 'add --broker-ca'}`;
+  if (broker !== 'kafka') return transport;
+  return `${transport}. ${credentialsFile === undefined ? 'If it requires SASL, add' : 'If it has no SASL, remove'} --credentials-file`;
 }
 
 interface Stopping {

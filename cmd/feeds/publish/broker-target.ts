@@ -86,6 +86,7 @@ export function parseTarget(flags: TargetFlags): Target {
   const known = SCHEMES.get(scheme);
   if (known === undefined) throw usageError('--to is not the URL of a broker', URL_HINT);
   if (flags.to.includes('@')) throw usageError('--to has a user name or password', 'remove them, and give --credentials-file');
+  if (path.includes('/') && hosts.endsWith(':')) throw usageError('--to repeats the scheme', `write --to ${scheme}://a:PORT,b:PORT`);
   const { broker } = known;
   if (/[?#/]/.test(path) || (path !== '' && broker !== 'rabbitmq')) throw usageError('--to has an unexpected path or query', URL_HINT);
   const addresses = hosts.split(',').map((text) => parseAddress(text, known.port));
@@ -100,6 +101,13 @@ export function parseTarget(flags: TargetFlags): Target {
   if (broker === 'kafka') return { broker, ...servers, topic: required('topic'), keyTag };
   if (broker === 'nats') return { broker, ...servers, stream: required('stream'), subject };
   return { broker, ...servers, vhost: parseVhost(path), exchange: required('exchange'), subject };
+}
+
+/** Names where the events go. It omits the addresses, which change while the broker stays the same. */
+export function destinationOf(target: Target): string {
+  if (target.broker === 'kafka') return `the topic ${target.topic}`;
+  const place = target.broker === 'nats' ? `the stream ${target.stream}` : `the exchange ${target.exchange} in ${target.vhost}`;
+  return `${place} with the subject ${target.subject}`;
 }
 
 function parseAddress(text: string, defaultPort: number): Address {

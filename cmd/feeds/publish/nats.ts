@@ -77,6 +77,9 @@ export function natsConnector(target: NatsTarget, onTruncated: (sequence: number
     if (silent.has(address)) await awaitGreeting(settings);
     silent.delete(address);
     const nats = await connect(optionsOf(settings)).catch((cause: unknown) => {
+      // The client reads the options that `null` has turned off.
+      if (settings.tls === undefined && cause instanceof Error && cause.cause instanceof TypeError)
+        throw new Error('the server requires TLS');
       if (cause instanceof errors.TimeoutError) silent.add(address);
       if (!(cause instanceof errors.AuthorizationError || cause instanceof errors.UserAuthenticationExpiredError)) throw cause;
       throw new BrokerError(`NATS refused the credentials: ${reasonOf(cause)}`, 'check --credentials-file');
@@ -295,7 +298,7 @@ class StreamConnection implements BrokerConnection {
       return (await this.#nats.request(subject, body, { timeout: ACKNOWLEDGEMENT_MS, ...(fields && { headers: fields }) })).json<Reply>();
     } catch (cause) {
       const reason = reasonOf(cause);
-      if (reason.includes('max_payload')) throw new TooLarge("it exceeds the server's max_payload", 'max_payload');
+      if (reason.includes('max_payload')) throw new TooLarge("with its headers it exceeds the server's max_payload", 'max_payload');
       if (/permissions violation/i.test(reason))
         throw new BrokerError(`NATS refused a request: ${reason}`, 'give the user the permissions that docs/brokers.md lists');
       if (!(cause instanceof errors.RequestError && cause.isNoResponders())) throw cause;
@@ -313,7 +316,8 @@ class StreamConnection implements BrokerConnection {
     const { stream, subject } = this.#target;
     const { err_code: code, description = 'an unexpected response' } = error ?? {};
     if (code === ERROR.wrongSequence || code === ERROR.wrongLastId) return this.#conflict(description);
-    if (code === ERROR.tooLarge) return new TooLarge(`it exceeds the max_msg_size of the stream ${stream}`, 'max_msg_size');
+    if (code === ERROR.tooLarge)
+      return new TooLarge(`with its headers it exceeds the max_msg_size of the stream ${stream}`, 'max_msg_size');
     if (code === ERROR.noStream) return new BrokerError(`NATS has no stream ${stream}`, `create it, with the subject ${subject}.>`);
     if (code === ERROR.otherStream) return new Refusal('its subject belongs to another stream', this.#subjectHint);
     // The server may be cut off from its cluster, so the next attempt uses another.

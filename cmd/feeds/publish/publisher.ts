@@ -10,7 +10,7 @@ import type { Feed } from '../run-feed.ts';
 import { BATCH_MESSAGES_MAX, BatchSender, Oversize, type Send } from './batch-sender.ts';
 import { addressText, BrokerError, type Connect } from './broker.ts';
 import { BrokerLink, type LinkSettings } from './broker-link.ts';
-import type { Target } from './broker-target.ts';
+import { destinationOf, type Target } from './broker-target.ts';
 
 /** One batch is in flight while the next is read. */
 const PENDING_MAX = 2 * BATCH_MESSAGES_MAX;
@@ -27,8 +27,20 @@ export async function startPublisher(delivery: Delivery, settings: PublisherSett
   const { addresses, allowsPlaintext: _, ...destination } = target;
   const fields = { ...destination, addresses: addresses.map(addressText), filters: selection.filters };
   log.info({ event: 'publisher-started', ...fields }, 'starting the publisher');
+  await checkDestination(delivery, destinationOf(target), log);
   const { ended, status, close } = new Publisher({ delivery, settings, selection, link, log }).running;
   return { ended: ended.finally(() => link.close()), status, close, probe: () => link.check() };
+}
+
+/** It only warns, because a new user often corrects a mistyped name. */
+async function checkDestination({ records }: Delivery, destination: string, log: Logger): Promise<void> {
+  const previous = await records.replaceDestination(destination);
+  if (previous === undefined || previous === destination) return;
+  if ([...(await records.checkpoints()).values()].every(({ position }) => position === '0')) return;
+  log.warn(
+    { event: 'publisher-destination-changed', destination, previous },
+    'the new destination gets only the events after the checkpoint: replay with `ledgerline publish move`, or use another name',
+  );
 }
 
 /** Loads only the client of this broker. */

@@ -78,8 +78,13 @@ describe('a publisher to NATS', { skip: needs('NATS', 'PostgreSQL') }, () => {
     // The server's first message, which is not encrypted, states whether it offers TLS.
     test('does not fall back to plaintext if the server offers no TLS', async (context) => {
       const shop = await shopOf(context, rig, { name: 'plaintext' });
-      await retries(shop.start(secured.broker.accessFlags.join(' ')), /tls/i);
+      await shop.start(secured.broker.accessFlags.join(' ')).logs(/"feed-retrying".*'tls'.*If it has no TLS, remove --broker-ca"/);
       assert.equal(await shop.destination.count(), 0);
+    });
+
+    test('reports that the server requires TLS', async (context) => {
+      const shop = await shopOf(context, rig, { name: 'requires_tls' });
+      await shop.start(`--to ${secured.broker.url}`).logs(/"feed-retrying".*the server requires TLS.*add --broker-ca/);
     });
 
     test('authenticates with a token', async (context) => {
@@ -97,6 +102,16 @@ describe('a publisher to NATS', { skip: needs('NATS', 'PostgreSQL') }, () => {
       const files = { wrong: natsOperator().creds, right: creds, secret: /SU[A-Z2-7]{56}|eyJ/ };
       await checkCredentials(await shopOf(context, { ...rig, broker }, { name: 'creds' }), files);
     });
+  });
+
+  test('warns if the checkpoint was used for another destination', async (context) => {
+    const shop = await shopOf(context, rig, { name: 'changed', partitions: 1 });
+    const first = shop.start();
+    await shop.catchesUp();
+    await first.stop();
+    const other = await rig.broker.create('elsewhere');
+    await shop.start(other.flags.join(' ')).logs(/"publisher-destination-changed".*"previous":"the stream changed /);
+    assert.doesNotMatch(first.err, /publisher-destination-changed/);
   });
 
   describe('in an outage', () => {

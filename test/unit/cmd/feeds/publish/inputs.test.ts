@@ -65,6 +65,7 @@ test('a mistaken target is refused without quoting its URL', () => {
     [{ to: 'amqp://mq', exchange: 'x' }, /has no TLS/],
     [{ to: 'amqp://localhost', exchange: 'x', brokerCa: 'ca.pem' }, /--broker-ca needs TLS/],
     [{ to: 'amqps://mq', exchange: '' }, /--exchange '' is invalid/],
+    [{ to: 'nats://a:1,nats://b:1' }, /repeats the scheme/],
     [{ to: 'kafka://a/topic' }, /path or query/],
     [{ to: 'kafka://a,', topic: 't' }, /invalid host or port/],
     [{ to: 'kafka://a:0', topic: 't' }, /invalid host or port/],
