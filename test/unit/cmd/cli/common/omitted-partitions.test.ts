@@ -32,8 +32,9 @@ const PARTIAL = {
   tail: '',
   'transfer-leader': '--to memory',
 };
-const TARGETED = /^(?:submit|import|get|accounts open|accounts update|transfer|reverse|hold|adjust|capture|release|webhook move)$/;
-const ALL_BY_DEFAULT = /^(?:lookup|resolve|log \w+|webhook run)$/;
+const TARGETED =
+  /^(?:submit|import|get|accounts open|accounts update|transfer|reverse|hold|adjust|capture|release|(?:webhook|publish) move)$/;
+const ALL_BY_DEFAULT = /^(?:lookup|resolve|log \w+|(?:webhook|publish) run)$/;
 
 function withPartitionFlag({ name, flags, commands }: Command): string[] {
   return [...('partition' in flags ? [name.replace('ledgerline ', '')] : []), ...commands.flatMap(withPartitionFlag)];
