@@ -100,6 +100,8 @@ test('importing.md: an hledger journal is imported without its virtual postings'
 test('runbook.md: the commands within the procedures show what the operator is told to look for', async (context) => {
   const online = {
     'snapshot now': /^ ?n\d +\d+ +\d+ /m,
+    'snapshot now --partition N': /^ ?n\d +\d+ +\d+ /m,
+    'snapshot verify --partition N': /n3 +\d+ +sound/,
     'snapshot list': /DIGEST/,
     'members list': /n3 +voter/,
     'can-stop NODE': /n1 can/,
@@ -114,7 +116,7 @@ test('runbook.md: the commands within the procedures show what the operator is t
   const shell = await OperatorShell.inProcess(context, { url: cluster.url });
   const check = async (outputs: Readonly<Record<string, RegExp>>): Promise<void> => {
     for (const [command, output] of Object.entries(outputs)) {
-      const words = command.replace('NODE', 'n1').replace('DIR', cluster.dataDirectory('n1'));
+      const words = command.replace('NODE', 'n1').replace(/ N$/, ' 1').replace('DIR', cluster.dataDirectory('n1'));
       assert.match((await shell.repeat(`ledgerline ${words}`)).out, output);
     }
   };
