@@ -6,6 +6,7 @@ import { cpSync, existsSync, readdirSync, readFileSync } from 'node:fs';
 import { createRequire, isBuiltin } from 'node:module';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { checkRuntime } from '../../cmd/feeds/publish/broker-target.ts';
 import { deadLinks } from '../support/page-links.ts';
 import { ROOT, temporaryDirectory } from './repository.ts';
 
@@ -64,11 +65,21 @@ test('the licence notices cover every bundled package, in its locked version', (
     );
 });
 
-test('every installed or bundled package supports the oldest supported Node.js', () => {
+const isOfKafka = ({ name }: { readonly name: string }): boolean => name.startsWith('@platformatic/');
+
+test("every installed or bundled package supports the oldest supported Node.js, except Kafka's client", () => {
   const oldest = `${manifest.engines.node.replace('>=', '')}.0`;
   const unsupported = (entries: readonly LockedPackage[]) => entries.filter(({ engines }) => !satisfies(oldest, engines?.node ?? '*'));
-  assert.deepEqual(unsupported([...locked.filter(isRuntime), ...bundled]), []);
+  assert.deepEqual(unsupported([...locked.filter(isRuntime), ...bundled.filter((entry) => !isOfKafka(entry))]), []);
   assert.equal(unsupported([{ engines: { node: '>=22' } }]).length, 1);
+});
+
+test("a publisher refuses every Node.js that Kafka's client does not support", () => {
+  const ranges = bundled.filter(isOfKafka).flatMap(({ engines }) => engines?.node ?? []);
+  assert.notDeepEqual(ranges, []);
+  const versions = Array.from({ length: 8 * 40 }, (_, at) => `${20 + Math.floor(at / 40)}.${at % 40}.0`);
+  for (const version of versions.filter((one) => !ranges.every((range) => satisfies(one, range))))
+    assert.throws(() => checkRuntime({ broker: 'kafka' }, version), /does not support Node.js/, version);
 });
 
 test('the lock file names no registry', () => {
