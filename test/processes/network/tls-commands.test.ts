@@ -100,6 +100,8 @@ test('every command that connects uses the certificates of its flags', { timeout
     'publish run': [[...webhook, '--to', 'nats://localhost', '--stream', 'S', '--from', 'now'], /cannot connect to PostgreSQL/],
     'publish status': [webhook, /cannot connect to PostgreSQL/],
     'publish move': [[...webhook, '--offset', '1'], /cannot connect to PostgreSQL/],
+    reconcile: [[join(directory, 'backup')], /which is the one at the URL/],
+    resume: [[], /the cluster is not paused/],
     doctor: [[], /OK +leaders/],
     'debug bundle': [['--out', join(directory, 'bundle.tar.gz')], /status\.json: the output of/],
     'log repair': [[join(directory, 'copy'), '--dry-run', '--from', cluster.url], /no damaged entries/],
