@@ -11,7 +11,7 @@ export const PUBLISHER_BUGS = {
   },
   'nats-expects-only-the-sequence': {
     story: "A message does not name its predecessor, so the rest of a refused batch follows another writer's message.",
-    file: 'cmd/feeds/publish/nats.js',
+    file: 'cmd/feeds/publish/nats-stream.js',
     find: "'Nats-Expected-Last-Msg-Id'",
     replace: "'Ignored'",
     publisher: { scenario: 'overtakenBatch', message: 'the broker lacks offsets of partition 1' },
