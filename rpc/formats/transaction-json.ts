@@ -42,8 +42,7 @@ export function transactionJson(transaction: VisibleTransaction, { isExact = fal
 export function transactionFields(transaction: VisibleTransaction) {
   const { partition, offset, place, index, term, timestamp, type, header, key } = transaction;
   const locks = transaction.locks?.map(({ mode, name }) => ({ mode, ...bytesMember('name', name) }));
-  const where = { partition, offset, ...(place === undefined ? {} : { place }), index, term };
-  return { ...where, timestamp, type, header, key: key && keyJson(key), locks };
+  return { partition, offset, place, index, term, timestamp, type, header, key: key && keyJson(key), locks };
 }
 
 /** With a leading comma; empty if the transaction has no account operations, tags or value date. */
@@ -57,7 +56,8 @@ function accountMembers(transaction: VisibleTransaction): string {
 /** The fields that cluster format 3 records, for `jsonText`. */
 export function annotationFields(transaction: VisibleTransaction): object {
   const { effectiveAt, tags, caller, via, changed, closedBefore, forcedLegs, refundedLegs } = transaction;
-  return { effectiveAt, tags, caller, via, changed, ...linkFields(transaction), closedBefore, forcedLegs, refundedLegs };
+  const { reverses, partlyReverses, reinstates } = linkFields(transaction);
+  return { effectiveAt, tags, caller, via, changed, reverses, partlyReverses, reinstates, closedBefore, forcedLegs, refundedLegs };
 }
 
 /** The fields of an account transaction, for `jsonText`. */
@@ -71,11 +71,7 @@ export function statementLineFields(line: AccountStatementLine): object {
   return { ...withKeyJson(line), ...linkFields(line) };
 }
 
-function linkFields({
-  reverses,
-  partlyReverses,
-  reinstates,
-}: Pick<VisibleTransaction, 'reverses' | 'partlyReverses' | 'reinstates'>): object {
+function linkFields({ reverses, partlyReverses, reinstates }: Pick<VisibleTransaction, 'reverses' | 'partlyReverses' | 'reinstates'>) {
   return {
     reverses: reverses?.map(withKeyJson),
     partlyReverses: partlyReverses?.map(withKeyJson),

@@ -30,26 +30,46 @@ function legText({ from, to, amount }: AccountLeg): string {
   return `{"from":${quoted(from)},"to":${quoted(to)},"amount":"${amount}"}`;
 }
 
-/** Every payment passes through here. A copy for `JSON.stringify` would create a hidden class for each set of ids. */
-export function receiptText({ partition, offset, duplicate, durable, key, place, legs, balances, holds, created }: SubmitReceipt): string {
-  const name = keyJson(key);
-  let text = `{"partition":${partition},"offset":${offset},"duplicate":${duplicate},"durable":${durable}`;
-  text += `,"key":${typeof name === 'string' ? quoted(name) : JSON.stringify(name)}`;
-  if (place !== undefined) text += `,"place":"${place}"`;
+/** With a leading comma. A copy for `JSON.stringify` would create a hidden class for each set of ids. */
+function effectMembers({ legs, balances, holds, created }: SubmitReceipt | VisibleTransaction): string {
+  let text = '';
   if (legs !== undefined) text += `,"legs":[${listText(legs, legText)}]`;
   if (balances !== undefined) text += `,"balances":{${listText(Object.keys(balances), (id) => `${quoted(id)}:"${balances[id]}"`)}}`;
   if (holds !== undefined) text += `,"holds":[${listText(holds, (hold) => JSON.stringify({ ...hold, amount: String(hold.amount) }))}]`;
   if (created !== undefined) text += `,"created":[${listText(created, quoted)}]`;
-  return `${text}}`;
+  return text;
+}
+
+/** Every payment passes through here. */
+export function receiptText(receipt: SubmitReceipt): string {
+  const { partition, offset, duplicate, durable, key, place } = receipt;
+  const name = keyJson(key);
+  let text = `{"partition":${partition},"offset":${offset},"duplicate":${duplicate},"durable":${durable}`;
+  text += `,"key":${typeof name === 'string' ? quoted(name) : JSON.stringify(name)}`;
+  if (place !== undefined) text += `,"place":"${place}"`;
+  return `${text}${effectMembers(receipt)}}`;
+}
+
+/** With a leading comma; empty if no field is defined. */
+function membersOf(json: string): string {
+  return json === '{}' ? '' : `,${json.slice(1, -1)}`;
 }
 
 /** Unlike the CLI's form, `data` is always a string, so that it has one type and is returned exactly as submitted. */
 export function transactionText(transaction: VisibleTransaction): string {
-  const { seen, isVoid, legs, balances, holds, created, declined, assets, data, deltas = [] } = transaction;
-  const content = deltas.length > 0 ? { deltas: deltas.map(deltaJson) } : data && bytesMember('data', data);
-  const decline = declined && { ...declineFields(declined), from: declined.from, to: declined.to, amount: declined.amount };
-  const effects = { legs, balances, holds, created, declined: decline, assets };
-  return jsonText({ ...transactionFields(transaction), seen, isVoid, ...effects, ...annotationFields(transaction), ...content });
+  const { seen, isVoid, declined, assets, changed = [], refundedLegs, data, deltas = [] } = transaction;
+  let text = JSON.stringify(transactionFields(transaction)).slice(0, -1);
+  if (seen !== undefined) text += `,"seen":${seen}`;
+  text += `,"isVoid":${isVoid}${effectMembers(transaction)}`;
+  if (declined !== undefined)
+    text += `,"declined":${jsonText({ ...declineFields(declined), from: declined.from, to: declined.to, amount: declined.amount })}`;
+  if (assets !== undefined) text += `,"assets":${JSON.stringify(assets)}`;
+  // `jsonText` is several times as slow, and only these two annotations have amounts.
+  const stringify = changed.length > 0 || refundedLegs !== undefined ? jsonText : JSON.stringify;
+  text += membersOf(stringify(annotationFields(transaction)));
+  if (deltas.length > 0) text += `,"deltas":${JSON.stringify(deltas.map(deltaJson))}`;
+  else if (data !== undefined) text += data.length === 0 ? ',"data":""' : membersOf(JSON.stringify(bytesMember('data', data)));
+  return `${text}}`;
 }
 
 /** `partition` is the one that the request names. */
