@@ -22,6 +22,7 @@ export const EFFECTIVE_AT_TAG = tag(12, WIRE_VARINT);
 export const TAGS_TAG = tag(13, WIRE_BYTES);
 const NAME_TAG = tag(1, WIRE_BYTES);
 const VALUE_TAG = tag(2, WIRE_BYTES);
+const NOT_ASCII = /[\x80-\xff]/;
 const SEPARATOR = /[:=]/;
 export const TAG_NAME_RULE = `a name of 1 to ${TAG_NAME_BYTES_MAX} bytes, without ':' or '='`;
 
@@ -81,10 +82,28 @@ export function encodeTags(tags: readonly WireTag[]): EncodedTags {
 }
 
 export function decodeTags(encoded: EncodedTags): WireTag[] {
+  const short = maybeShortTags(encoded);
+  if (short !== undefined) return short;
   const tags: WireTag[] = [];
   for (const reader = new WireReader(Buffer.from(encoded, 'latin1')); !reader.isAtEnd; ) {
     reader.varint();
     tags.push(readTag(reader.field()));
+  }
+  return tags;
+}
+
+/** Avoids the copy to a buffer, for canonical tags in ASCII. Every length is then one byte. */
+function maybeShortTags(encoded: EncodedTags): WireTag[] | undefined {
+  if (NOT_ASCII.test(encoded)) return undefined;
+  const tags: WireTag[] = [];
+  let at = 0;
+  while (at < encoded.length) {
+    const nameEnd = at + 4 + encoded.charCodeAt(at + 3);
+    const end = nameEnd + 2 + encoded.charCodeAt(nameEnd + 1);
+    const hasFields = encoded.charCodeAt(at + 2) === NAME_TAG && encoded.charCodeAt(nameEnd) === VALUE_TAG;
+    if (!hasFields || end !== at + 2 + encoded.charCodeAt(at + 1) || end > encoded.length) return undefined;
+    tags.push({ name: encoded.slice(at + 4, nameEnd), value: encoded.slice(nameEnd + 2, end) });
+    at = end;
   }
   return tags;
 }

@@ -199,8 +199,14 @@ function assetsOf({ assets = [] }: TailBatch, decode: (bytes: string) => string)
 /** `assets` are those of the whole batch, by account. */
 function addAssets(transaction: CommittedTransaction, assets: ReadonlyMap<string, string>): void {
   const { legs = [], holds = [] } = transaction;
-  const entries = [...legs, ...holds].flatMap(({ from, to }) => [from, to]).map((id) => [id, assets.get(id)]);
-  Object.assign(transaction, { assets: Object.fromEntries(entries.filter(([, asset]) => asset !== undefined)) });
+  const entries: [string, string][] = [];
+  for (const { from, to } of [...legs, ...holds]) {
+    for (const id of [from, to]) {
+      const asset = assets.get(id);
+      if (asset !== undefined) entries.push([id, asset]);
+    }
+  }
+  (transaction as { assets?: object }).assets = Object.fromEntries(entries);
 }
 
 function addAttemptedLeg({ declined }: CommittedTransaction, outcome: Uint8Array | undefined): void {
