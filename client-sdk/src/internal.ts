@@ -26,7 +26,7 @@ export {
 export { isIssuedBy, loadTls, READ_FILE } from './cluster/tls-files.ts';
 export { parseTarget, parseUrl } from './cluster/url.ts';
 export { callerRefusalOf } from './derive/caller-check.ts';
-export type { Batch, BatchContext } from './derive/consume/batch-queue.ts';
+export type { Batch, BatchContext, BatchHandler } from './derive/consume/batch-queue.ts';
 export { CONSUMER_KIND, type ConsumerKind, type ConsumerPlan, consumerPlanOf } from './derive/consume/consumer-plan.ts';
 export { ConsumerRecords, isOffsetOnly, offsetOf } from './derive/consume/consumer-records.ts';
 export { measureLag } from './derive/lag.ts';

@@ -1,4 +1,4 @@
-// Tunes the garbage collection of V8 in a node, a gateway or a mirror.
+// Tunes the garbage collection of V8 in a node, a gateway or a feed.
 import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from 'node:v8';
 
 /**
@@ -53,7 +53,9 @@ const SMALL_HEAP_BYTES = 2 * YOUNG_GENERATION_BYTES_MAX;
  * The objects of a pending transaction often survive one minor collection, so V8 would start to allocate them in the
  * old generation. There they keep everything they refer to alive until the next major collection.
  */
-const NO_PRETENURING = '--no-allocation-site-pretenuring';
+export function disablePretenuring(): void {
+  setFlagsFromString('--no-allocation-site-pretenuring');
+}
 
 interface Usage {
   readonly heapBytes: number;
@@ -89,7 +91,7 @@ export function tuneGc(limitBytes?: number): void {
     for (const option of options) if (!current.includes(option)) setFlagsFromString(option);
     current = options;
   };
-  setFlagsFromString(NO_PRETENURING);
+  disablePretenuring();
   if (getHeapStatistics().heap_size_limit < SMALL_HEAP_BYTES) limitYoungGeneration();
   adapt();
   setInterval(adapt, HEAP_CHECK_MS).unref();

@@ -20,12 +20,21 @@ export const WebhookEvent = z
   })
   .meta({ id: 'WebhookEvent', description: 'The body of a webhook. `data` is an item of `/v1/log`, with `assets`.' });
 
-/** Takes a transaction as the handler of a consumer receives it. */
-export function webhookEventText(transaction: CommittedTransaction): string {
-  const { key, tags = {}, declined, timestamp } = transaction;
-  // A handler gets empty `tags` where a grant hides them all, and the log has none.
-  const { tags: _, ...untagged } = transaction;
-  const data = transactionText(key === undefined && Object.keys(tags).length === 0 ? untagged : transaction);
-  const type = declined === undefined ? 'transaction.committed' : 'transaction.declined';
-  return `{"type":"${type}","timestamp":"${new Date(timestamp).toISOString()}","data":${data}}`;
+export class WebhookEventEncoder {
+  /** The transactions of an entry share their time, which is slow to format. */
+  #last = { timestamp: Number.NaN, text: '' };
+
+  /** Takes a transaction as the handler of a consumer receives it. */
+  encode(transaction: CommittedTransaction): string {
+    const { key, tags = {}, declined, timestamp } = transaction;
+    // A handler gets empty `tags` where a grant hides them all, and the log has none.
+    const data = transactionText(key === undefined && Object.keys(tags).length === 0 ? withoutTags(transaction) : transaction);
+    const type = declined === undefined ? 'transaction.committed' : 'transaction.declined';
+    if (timestamp !== this.#last.timestamp) this.#last = { timestamp, text: new Date(timestamp).toISOString() };
+    return `{"type":"${type}","timestamp":"${this.#last.text}","data":${data}}`;
+  }
+}
+
+function withoutTags({ tags: _, ...untagged }: CommittedTransaction): CommittedTransaction {
+  return untagged;
 }

@@ -4,6 +4,7 @@ import { readSecurity } from '../../feeds/publish/broker-link.ts';
 import { checkRuntime, parseTarget } from '../../feeds/publish/broker-target.ts';
 import { startPublisher } from '../../feeds/publish/publisher.ts';
 import { type ExitCode, usageError } from '../../shared/exit.ts';
+import { disablePretenuring } from '../../shared/gc-tuning.ts';
 import type { Context } from '../common/context.ts';
 import { parseSelection, runDelivery } from '../delivery/run-delivery.ts';
 import type { RunArguments } from './publish-commands.ts';
@@ -16,6 +17,7 @@ export async function runPublisher(args: RunArguments, context: Context): Promis
   const settings = { target: parseTarget(args), credentialsFile, caFile, oversize } as const;
   checkRuntime(settings.target);
   await readSecurity(settings);
+  disablePretenuring();
   return runDelivery(
     { kind: PUBLISHER, options: selected, start: (publisher, options, log) => startPublisher(publisher, { ...settings, options }, log) },
     args,

@@ -48,7 +48,7 @@ export interface Delivery extends DeliveryIdentity {
 }
 
 /** What a kind of delivery adds to the consumer. It has one of the two handlers. */
-interface Sender extends Partial<Pick<ConsumeOptions, 'handle'>>, Pick<ConsumerKind, 'handleBatch' | 'pendingMax'> {
+interface Sender extends Partial<Pick<ConsumeOptions, 'handle'>>, Pick<ConsumerKind, 'batchHandler' | 'pendingMax'> {
   readonly selection: Selection;
   readonly activity: Activity;
 }

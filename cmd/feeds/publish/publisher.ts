@@ -1,6 +1,6 @@
 // One instance of a publisher: a delivery that sends batches of transactions to a broker (docs/brokers.md).
-import { type CommittedTransaction, LedgerlineError } from '@ledgerline/client';
-import { type Batch, type BatchContext, idempotencyKeyOf, isOfCluster, parseCursor } from '@ledgerline/client/internal';
+import { LedgerlineError } from '@ledgerline/client';
+import { type Batch, type BatchContext, type BatchHandler, isOfCluster, parseCursor } from '@ledgerline/client/internal';
 import type { Logger } from 'pino';
 import { CommandError, describeError } from '../../shared/exit.ts';
 import { consume, type Delivery, type DeliveryOptions, explain, prepare, type RunningDelivery } from '../delivery/delivery.ts';
@@ -11,6 +11,7 @@ import { BATCH_MESSAGES_MAX, BatchSender, Oversize, type Send } from './batch-se
 import { addressText, BrokerError, type Connect } from './broker.ts';
 import { BrokerLink, type LinkSettings } from './broker-link.ts';
 import { destinationOf, type Target } from './broker-target.ts';
+import { type EventMessage, messageEncoder, referenceTo } from './event-message.ts';
 
 /** One batch is in flight while the next is read. */
 const PENDING_MAX = 2 * BATCH_MESSAGES_MAX;
@@ -81,11 +82,15 @@ class Publisher {
   constructor(parts: PublisherParts) {
     const { delivery, settings, selection } = parts;
     this.#parts = parts;
-    const handleBatch = (batch: Batch, context: BatchContext): Promise<number> => this.#handle(batch, context);
-    this.running = consume(delivery, settings.options, { selection, activity: this.#activity, handleBatch, pendingMax: PENDING_MAX });
+    const keyTag = settings.target.broker === 'kafka' ? settings.target.keyTag : undefined;
+    const batchHandler: BatchHandler<EventMessage> = {
+      encode: messageEncoder(keyTag),
+      handle: (batch, context) => this.#handle(batch, context),
+    };
+    this.running = consume(delivery, settings.options, { selection, activity: this.#activity, batchHandler, pendingMax: PENDING_MAX });
   }
 
-  async #handle(batch: Batch, context: BatchContext): Promise<number> {
+  async #handle(batch: Batch<EventMessage>, context: BatchContext): Promise<number> {
     const [first] = batch;
     const { partition, offset } = first;
     const failures = this.#activity.failuresOf(partition, context.signal);
@@ -97,13 +102,13 @@ class Publisher {
       if (context.signal.aborted) throw cause;
       const { message: reason, hint } = describeError(cause);
       const attempts = context.attempt + 1;
-      failures.set(offset, { partition, offset, webhookId: idempotencyKeyOf(first), attempts, reason, response: undefined });
+      failures.set(offset, { partition, offset, webhookId: first.id, attempts, reason, response: undefined });
       if (cause instanceof Oversize) this.running.stop(this.#oversizeError(first, cause));
       throw new BrokerError(`offset ${offset} of partition ${partition} was not published: ${reason}`, hint, cause);
     }
   }
 
-  async #publish(batch: Batch, context: BatchContext): Promise<number> {
+  async #publish(batch: Batch<EventMessage>, context: BatchContext): Promise<number> {
     const { link, settings, log } = this.#parts;
     const [first] = batch;
     const { partition, offset } = first;
@@ -118,7 +123,7 @@ class Publisher {
       return await sender.send(batch, send);
     } catch (error) {
       if (!(error instanceof Oversize) || settings.oversize === 'stop') throw error;
-      const count = await send([sender.reference(first)]);
+      const count = await send([referenceTo(first)]);
       log.warn({ event: 'publisher-oversize', partition, offset, bytes: error.bytes }, 'published a reference to an oversized event');
       return count;
     }
@@ -132,15 +137,14 @@ class Publisher {
   }
 
   async #beginRun(partition: number, signal: AbortSignal): Promise<PartitionRun> {
-    const { settings } = this.#parts;
     const generation = await this.#generation(partition);
-    const run = { generation, sender: new BatchSender(settings.target.broker === 'kafka' ? settings.target.keyTag : undefined) };
+    const run = { generation, sender: new BatchSender() };
     this.#runs.set(signal, run);
     return run;
   }
 
   /** The broker can be ahead of the checkpoint, and thus beyond the fork of a restore that the checkpoint precedes. */
-  async #storedThrough(body: Buffer, { partition, offset: next }: CommittedTransaction): Promise<number> {
+  async #storedThrough(body: Buffer, { partition, offset: next }: EventMessage): Promise<number> {
     const { delivery, log } = this.#parts;
     const { place }: { readonly place?: string } = JSON.parse(body.toString()).data;
     if (place === undefined) return 0;
@@ -172,7 +176,7 @@ class Publisher {
     }
   }
 
-  #oversizeError({ partition, offset }: CommittedTransaction, { bytes, refusal }: Oversize): CommandError {
+  #oversizeError({ partition, offset }: EventMessage, { bytes, refusal }: Oversize): CommandError {
     const skip = this.#parts.delivery.moveCommand(partition, offset + 1);
     return new CommandError(`offset ${offset} of partition ${partition} is an event of ${bytes} bytes, and ${refusal.message}`, {
       code: 'OVERSIZE',

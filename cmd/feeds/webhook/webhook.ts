@@ -2,7 +2,7 @@
 import type { CommittedTransaction, HandlerContext } from '@ledgerline/client';
 import type { Logger } from 'pino';
 import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
-import { webhookEventText } from '../../../rpc/http/webhook-event.ts';
+import { WebhookEventEncoder } from '../../../rpc/http/webhook-event.ts';
 import { CommandError } from '../../shared/exit.ts';
 import { consume, type Delivery, type DeliveryOptions, prepare } from '../delivery/delivery.ts';
 import { Activity } from '../delivery/delivery-activity.ts';
@@ -22,6 +22,7 @@ export async function startWebhook(webhook: Delivery, { url, keys, options }: We
   const fields = { receiver: url.origin, signatures: keys.length, filters: selection.filters };
   log.info({ event: 'webhook-started', ...fields }, 'starting the webhook');
   const destination = new Destination(url, keys);
+  const encoder = new WebhookEventEncoder();
   const activity = new Activity();
   const handle = async (
     transaction: CommittedTransaction,
@@ -30,7 +31,7 @@ export async function startWebhook(webhook: Delivery, { url, keys, options }: We
     const { partition, offset } = transaction;
     const failures = activity.failuresOf(partition, signal);
     try {
-      await destination.deliver({ id: webhookId, body: webhookEventText(transaction) }, signal);
+      await destination.deliver({ id: webhookId, body: encoder.encode(transaction) }, signal);
       failures.delete(offset);
     } catch (cause) {
       const [reason, response] = [messageOf(cause), cause instanceof Rejection ? cause.response : undefined];

@@ -3,7 +3,13 @@
 import type { CommittedTransaction } from '../../api/api.ts';
 import { sleep } from '../../cluster/backoff.ts';
 
-export type Batch = readonly [CommittedTransaction, ...CommittedTransaction[]];
+/** What a batch handler keeps of a transaction. */
+export interface BatchItem extends Pick<CommittedTransaction, 'offset' | 'place'> {
+  /** Its length counts against the read-ahead limit. */
+  readonly body: Uint8Array;
+}
+
+export type Batch<Item = BatchItem> = readonly [Item, ...Item[]];
 
 export interface BatchContext {
   /** The number of calls that have failed since the last success. */
@@ -12,60 +18,68 @@ export interface BatchContext {
   readonly signal: AbortSignal;
 }
 
-/** Resolves with the number of leading transactions that it has handled, at least 1. Failures are always retried. */
-export type BatchHandler = (batch: Batch, context: BatchContext) => Promise<number>;
+export interface BatchHandler<Item extends BatchItem = BatchItem> {
+  /** Runs when a transaction is read. The item must not share its bytes, which would keep a network message alive. */
+  encode(transaction: CommittedTransaction): Item;
+  /** Resolves with the number of leading items that it has handled, at least 1. Failures are always retried. */
+  handle(batch: Batch<Item>, context: BatchContext): Promise<number>;
+}
 
 /** Each attempt is one request for the whole partition, so it can be repeated sooner than that of one transaction. */
 const PAUSE_MS_MAX = 5_000;
 
 interface BatchQueueOptions {
   readonly signal: AbortSignal;
-  readonly handle: BatchHandler;
+  readonly handler: BatchHandler;
   readonly pauseMs: (failures: number) => number;
   /** Runs the task after the caller of `add` has yielded. */
   readonly schedule: (task: () => Promise<void>) => void;
-  readonly onFailed: (first: CommittedTransaction, cause: unknown) => void;
+  readonly onFailed: (first: BatchItem, cause: unknown) => void;
   /** The next call waits for it. */
-  readonly onHandled: (handled: Batch) => Promise<void>;
+  readonly onHandled: (first: BatchItem, handled: readonly BatchItem[]) => Promise<void>;
 }
 
 export class BatchQueue {
   readonly #options: BatchQueueOptions;
-  #queued: CommittedTransaction[] = [];
+  readonly #queued: BatchItem[] = [];
   #isRunning = false;
 
   constructor(options: BatchQueueOptions) {
     this.#options = options;
   }
 
-  /** The caller bounds the length of the queue. */
-  add(transaction: CommittedTransaction): void {
-    this.#queued.push(transaction);
-    if (this.#isRunning) return;
+  /** Returns the bytes that the queue keeps of the transaction. The caller bounds the length of the queue. */
+  add(transaction: CommittedTransaction): number {
+    const item = this.#options.handler.encode(transaction);
+    this.#queued.push(item);
+    if (!this.#isRunning) this.#options.schedule(() => this.#run());
     this.#isRunning = true;
-    this.#options.schedule(() => this.#run());
+    return item.body.length;
   }
 
   async #run(): Promise<void> {
-    const { handle, pauseMs, onFailed, onHandled, signal } = this.#options;
+    const { handler, pauseMs, onFailed, onHandled, signal } = this.#options;
     let attempt = 0;
     while (!signal.aborted) {
-      const [first, ...others] = this.#queued;
-      if (first === undefined) break;
+      const batch = this.#queued.slice();
+      if (!isBatch(batch)) break;
       let count: number;
       try {
-        count = await handle([first, ...others], { attempt, signal });
-        if (!(count >= 1 && count <= others.length + 1)) throw new RangeError(`the batch handler returned ${count}`);
+        count = await handler.handle(batch, { attempt, signal });
+        if (!(count >= 1 && count <= batch.length)) throw new RangeError(`the batch handler returned ${count}`);
       } catch (cause) {
         if (signal.aborted) break;
-        onFailed(first, cause);
+        onFailed(batch[0], cause);
         await sleep(Math.min(pauseMs(++attempt), PAUSE_MS_MAX), signal);
         continue;
       }
       attempt = 0;
-      this.#queued = this.#queued.slice(count);
-      await onHandled([first, ...others.slice(0, count - 1)]);
+      await onHandled(batch[0], this.#queued.splice(0, count));
     }
     this.#isRunning = false;
   }
+}
+
+function isBatch(items: readonly BatchItem[]): items is Batch {
+  return items.length > 0;
 }

@@ -21,7 +21,7 @@ export interface ConsumerKind {
   /** Replaces `PENDING_MAX`. */
   readonly pendingMax: number;
   /** Replaces `handle`, `attempts`, `concurrency` and `orderBy`. */
-  readonly handleBatch?: BatchHandler;
+  readonly batchHandler?: BatchHandler;
   /** Replaces the hints for an error that has stopped a partition, and returns the error to throw. */
   readonly explain?: (error: unknown, partition: number) => unknown;
   /** See `CallerCheckOptions`. */

@@ -15,7 +15,7 @@ import type { Tail } from '../../read/tail.ts';
 import type { RightsAt } from '../caller-check.ts';
 import { conditionsOf, shouldDeliver } from '../follow-options.ts';
 import { ConditionVariable } from '../view/condition-variable.ts';
-import { type Batch, type BatchHandler, BatchQueue } from './batch-queue.ts';
+import { type BatchHandler, type BatchItem, BatchQueue } from './batch-queue.ts';
 import { CheckpointWriter } from './checkpoint-writer.ts';
 import type { ConsumerPlan } from './consumer-plan.ts';
 import {
@@ -83,7 +83,7 @@ export class PartitionConsumer {
     const { plan, partition, records, stored, signal, onState } = options;
     this.#options = options;
     this.#rights = options.rights;
-    this.#isSerial = plan.concurrency === 1 && plan.orderBy === undefined && plan.handleBatch === undefined;
+    this.#isSerial = plan.concurrency === 1 && plan.orderBy === undefined && plan.batchHandler === undefined;
     this.#pending = new Pending(stored);
     this.#scheduler = new Scheduler(plan.concurrency);
     this.#state = new PartitionState(this.#pending, (state) => {
@@ -97,7 +97,7 @@ export class PartitionConsumer {
       onRecovered: () => this.#recovered('store'),
       onFailure: (error) => this.#fail(error),
     });
-    this.#batches = plan.handleBatch && this.#batchQueue(plan.handleBatch);
+    this.#batches = plan.batchHandler && this.#batchQueue(plan.batchHandler);
     // Every running handler and every backoff listens to it.
     setMaxListeners(0, this.#closing.signal);
   }
@@ -166,7 +166,7 @@ export class PartitionConsumer {
           this.#pending.advance(transaction.offset, positionOf(transaction));
         else if (this.#batches === undefined) await this.#add(withTags(transaction));
         // Without an `await`, the transactions of a page join one batch.
-        else this.#batches.add(this.#track(withTags(transaction)));
+        else this.#track(transaction, TRANSACTION_BYTES + this.#batches.add(withTags(transaction)));
       }
       if (signal.aborted) return;
       this.#pending.advance(page.offset, positionOf(page));
@@ -196,14 +196,13 @@ export class PartitionConsumer {
     return this.#pending.size >= (this.#isSerial ? 1 : this.#options.plan.pendingMax) || this.#pending.bytes >= PENDING_BYTES_MAX;
   }
 
-  #track(transaction: CommittedTransaction): CommittedTransaction {
-    this.#pending.add(transaction.offset, positionOf(transaction), this.#isSerial ? 0 : detach(transaction));
+  #track(transaction: CommittedTransaction, bytes: number): void {
+    this.#pending.add(transaction.offset, positionOf(transaction), bytes);
     this.#state.added(transaction.offset);
-    return transaction;
   }
 
   async #add(transaction: CommittedTransaction): Promise<void> {
-    this.#track(transaction);
+    this.#track(transaction, this.#isSerial ? 0 : detach(transaction));
     let key: string;
     try {
       key = orderKeyOf(this.#options.plan, transaction);
@@ -262,23 +261,23 @@ export class PartitionConsumer {
     this.#finished.notifyAll();
   }
 
-  #batchQueue(handle: BatchHandler): BatchQueue {
+  #batchQueue(handler: BatchHandler): BatchQueue {
     return new BatchQueue({
-      handle,
+      handler,
       pauseMs: this.#options.pauseMs,
       signal: this.#closing.signal,
       schedule: (task) => this.#scheduler.enqueue('', () => task().catch((error: unknown) => this.#fail(error))),
       onFailed: ({ offset }, cause) => this.#state.failed(offset, cause),
-      onHandled: (handled) => this.#finishBatch(handled),
+      onHandled: (first, handled) => this.#finishBatch(first, handled),
     });
   }
 
-  async #finishBatch(handled: Batch): Promise<void> {
-    for (const transaction of handled) this.#pending.finish(transaction.offset, positionOf(transaction));
+  async #finishBatch(first: BatchItem, handled: readonly BatchItem[]): Promise<void> {
+    for (const item of handled) this.#pending.finish(item.offset, positionOf(item));
     // The next batch is read while the checkpoint is stored.
     this.#finished.notifyAll();
     await this.#checkpointWriter.handledBatch(this.#pending.checkpoint, handled.length);
-    this.#recovered(handled[0].offset);
+    this.#recovered(first.offset);
   }
 
   /** Once nothing else is being retried, reopens the tail to determine the partition's current lag. */

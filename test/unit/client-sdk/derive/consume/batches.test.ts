@@ -1,7 +1,7 @@
 // A batch handler gets ordered batches, one at a time, and the checkpoint passes only what it reports as handled.
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import type { FollowState } from '@ledgerline/client';
+import type { CommittedTransaction, FollowState } from '@ledgerline/client';
 import { type Batch, type BatchContext, CONSUMER_KIND } from '@ledgerline/client/internal';
 import { memoryStore } from '@ledgerline/client/memory';
 import { LogConsumer } from '#client-sdk/dist/src/derive/consume/consumer.js';
@@ -28,9 +28,10 @@ describe('a consumer with a batch handler', () => {
   }
 
   /** Each call of the handler waits for the test. */
-  function consume(store = memoryStore(), pendingMax = 100) {
+  function consume(store = memoryStore(), pendingMax = 100, body = Buffer.alloc(0)) {
     const calls: Call[] = [];
-    const handleBatch = (batch: Batch, context: BatchContext) =>
+    const encode = ({ offset, place }: CommittedTransaction) => ({ offset, place, body });
+    const handle = (batch: Batch, context: BatchContext) =>
       new Promise<number>((resolve, reject) => {
         calls.push({ ...context, offsets: batch.map(({ offset }) => offset), resolve, reject });
         context.signal.addEventListener('abort', reject);
@@ -42,7 +43,7 @@ describe('a consumer with a batch handler', () => {
       store,
       onState,
       handle: () => assert.fail(),
-      [CONSUMER_KIND]: { kind: 'test', pendingMax, handleBatch },
+      [CONSUMER_KIND]: { kind: 'test', pendingMax, batchHandler: { encode, handle } },
     };
     const consumer = new LogConsumer(world.ledger, options, { closing: new AbortController().signal, pause: () => 1 });
     const next = async (): Promise<Call> => {
@@ -88,5 +89,12 @@ describe('a consumer with a batch handler', () => {
     await using one = consume(memoryStore(), 2);
     (await one.next()).reject(new Error('down'));
     assert.deepEqual((await one.next()).offsets, [1, 2]);
+  });
+
+  test('counts the encoded bodies against its limit of 32 MiB', async () => {
+    await submit(7);
+    await using one = consume(memoryStore(), 100, Buffer.alloc(12 * 1024 * 1024));
+    (await one.next()).reject(new Error('down'));
+    assert.deepEqual((await one.next()).offsets, [1, 2, 3]);
   });
 });

@@ -2,20 +2,21 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { CommittedTransaction } from '@ledgerline/client';
-import type { Batch } from '@ledgerline/client/internal';
 import { BatchSender, Oversize, type Send } from '../../../../../cmd/feeds/publish/batch-sender.ts';
 import { TooLarge } from '../../../../../cmd/feeds/publish/broker.ts';
+import { messageEncoder } from '../../../../../cmd/feeds/publish/event-message.ts';
 
 function transaction(offset: number, fields: object = {}): CommittedTransaction {
   return { partition: 3, offset, index: offset, term: 1, timestamp: 0, type: 'note', isVoid: false, ...fields } as CommittedTransaction;
 }
 
-const withBytes = (offset: number, bytes: number) => transaction(offset, { data: Buffer.alloc(bytes, 'x') });
-const batchOf = (length: number): Batch => [transaction(1), ...Array.from({ length: length - 1 }, (_, at) => transaction(at + 2))];
+const encode = messageEncoder(undefined);
+const withBytes = (offset: number, bytes: number) => encode(transaction(offset, { data: Buffer.alloc(bytes, 'x') }));
+const batchOf = (length: number) => Array.from({ length }, (_, at) => withBytes(at + 1, 0));
 const acceptAll: Send = async (messages) => messages.length;
 
 test('a batch has one event after a failure or a partial success, and then doubles', async () => {
-  const [sender, batch] = [new BatchSender(undefined), batchOf(1_500)];
+  const [sender, batch] = [new BatchSender(), batchOf(1_500)];
   const sizes = async () => [await sender.send(batch, acceptAll), await sender.send(batch, acceptAll), await sender.send(batch, acceptAll)];
   assert.deepEqual(await sizes(), [1_000, 1_000, 1_000]);
   await assert.rejects(
@@ -28,25 +29,21 @@ test('a batch has one event after a failure or a partial success, and then doubl
 });
 
 test('only an event that is refused alone is oversized, and the events before it are sent', async () => {
-  const sender = new BatchSender(undefined);
+  const sender = new BatchSender();
   const limited: Send = async (messages) => {
     if (messages.reduce((sum, { body }) => sum + body.length, 0) > 10_000) throw new TooLarge('too large', 'the limit');
     return messages.length;
   };
   const events = [withBytes(1, 6_000), withBytes(2, 6_000), withBytes(3, 20_000), withBytes(4, 10)];
-  const from = (at: number): Batch => [events[at] ?? assert.fail(), ...events.slice(at + 1)];
+  const from = (at: number) => events.slice(at);
   assert.deepEqual([await sender.send(from(0), limited), await sender.send(from(1), limited)], [1, 1]);
   await assert.rejects(sender.send(from(2), limited), (error) => error instanceof Oversize && error.bytes > 20_000);
   assert.equal(await sender.send(from(3), limited), 1);
 });
 
-test('the key is the value of the tag, and otherwise the partition', async () => {
-  const keysOf = async (keyTag: string | undefined): Promise<string[]> => {
-    const keys: string[] = [];
-    const batch: Batch = [transaction(1, { tags: { merchant: 'm7' } }), transaction(2, { tags: { order: 'a' } }), transaction(3)];
-    await new BatchSender(keyTag).send(batch, async (messages) => keys.push(...messages.map(({ key }) => key)));
-    return keys;
-  };
-  assert.deepEqual(await keysOf('merchant'), ['m7', '3', '3']);
-  for (const keyTag of [undefined, 'constructor']) assert.deepEqual(await keysOf(keyTag), ['3', '3', '3']);
+test('the key is the value of the tag, and otherwise the partition', () => {
+  const transactions = [transaction(1, { tags: { merchant: 'm7' } }), transaction(2, { tags: { order: 'a' } }), transaction(3)];
+  const keysOf = (keyTag: string | undefined): string[] => transactions.map(messageEncoder(keyTag)).map(({ key }) => key);
+  assert.deepEqual(keysOf('merchant'), ['m7', '3', '3']);
+  for (const keyTag of [undefined, 'constructor']) assert.deepEqual(keysOf(keyTag), ['3', '3', '3']);
 });
