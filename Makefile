@@ -315,7 +315,7 @@ bench-webhook: build
 	@$(NODE) build/test/bench/webhook.js $(if $(SQLITE),--sqlite) $(if $(SHORT),--short) $(if $(JSON),--json '$(JSON)')
 
 ## Each broker against an ordered webhook and a tail, and memory in an outage
-## ONLY=nats, rabbitmq or kafka. SHORT=1 is a smoke test. Kafka needs Node.js 22.22
+## ONLY=nats, nats_cluster, rabbitmq or kafka. SHORT=1 is a smoke test. Kafka needs Node.js 22.22
 bench-publish: build
 	@$(NODE) build/test/bench/publish.js $(if $(ONLY),--only '$(ONLY)') $(if $(SHORT),--short) $(if $(JSON),--json '$(JSON)')
 

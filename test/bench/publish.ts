@@ -26,6 +26,7 @@ const LIVE_PER_SECOND = 200;
 const GOAL = { ratio: 15, addedMs: 20 };
 
 interface Bench {
+  readonly kind: string;
   readonly ledger: Ledgerline;
   readonly broker: BenchBroker;
   readonly scope: CleanupScope;
@@ -54,7 +55,7 @@ async function startPublisher({ scope, flags }: Bench, name: string, own: readon
 }
 
 async function measureCatchUp(bench: Bench) {
-  const name = `${bench.broker.kind}_backlog`;
+  const name = `${bench.kind}_backlog`;
   const destination = await bench.broker.create(name);
   const { ms, microseconds, stop } = await startPublisher(bench, name, [
     '--from',
@@ -65,19 +66,23 @@ async function measureCatchUp(bench: Bench) {
   ]);
   await stop();
   const count = await destination.count();
-  if (count !== SIZE.backlog) throw new Error(`${bench.broker.kind} has ${count} of ${SIZE.backlog} events`);
+  if (count !== SIZE.backlog) throw new Error(`${bench.kind} has ${count} of ${SIZE.backlog} events`);
   return { perSecond: (count / ms) * 1000, microseconds: microseconds / count };
 }
 
 /** The delays are from the submission of a payment. The publisher keeps running. */
 async function measureDelay(bench: Bench) {
   const { ledger, broker } = bench;
-  const name = `${broker.kind}_live`;
+  const name = `${bench.kind}_live`;
   const destination = await broker.create(name);
   const sentAt = new Map<unknown, number>();
   const [tailMs, brokerMs]: [number[], number[]] = [[], []];
   const since = (order: unknown): number => performance.now() - (sentAt.get(order) ?? Number.NaN);
-  await broker.subscribe(destination.name, (body) => brokerMs.push(since(JSON.parse(body).data.tags.order)));
+  let lastBody = '';
+  await broker.subscribe(destination.name, (body) => {
+    brokerMs.push(since(JSON.parse(body).data.tags.order));
+    lastBody = body;
+  });
   const from = (await ledger.committedOffset()) + 1;
   const { pid } = await startPublisher(bench, name, ['--from', 'now', ...destination.flags]);
   const tailing = (async () => {
@@ -90,7 +95,17 @@ async function measureDelay(bench: Bench) {
     payments.push(pay(ledger, name, number));
   }
   await Promise.all([...payments, tailing, until('the subscriber has every event', () => brokerMs.length >= SIZE.live, RUN_MS)]);
-  return { pid, tailMs: median(tailMs), brokerMs: median(brokerMs) };
+  return { pid, tailMs: median(tailMs), brokerMs: median(brokerMs), lastBody };
+}
+
+/** Returns messages per second. */
+async function measureClientAlone({ kind, broker }: Bench, body: string): Promise<number | undefined> {
+  if (broker.sendCopies === undefined) return undefined;
+  const destination = await broker.create(`${kind}_alone`);
+  const start = performance.now();
+  await broker.sendCopies(destination.name, Buffer.from(body), SIZE.backlog);
+  const ms = performance.now() - start;
+  return ((await destination.count()) / ms) * 1000;
 }
 
 /** The first sample follows a backlog that fills the publisher's buffers. The second follows one twice as long. */
@@ -131,10 +146,11 @@ try {
   for (const [kind, start] of selected) {
     const [servers, scope] = [new Cleanups(), new Cleanups()];
     cleanups.after(() => scope.run().then(() => servers.run()));
-    const bench = { ledger, flags, scope, broker: await start(servers) };
+    const bench = { kind, ledger, flags, scope, broker: await start(servers) };
     await idle();
     const { perSecond, microseconds } = await measureCatchUp(bench);
-    const { pid, tailMs, brokerMs } = await measureDelay(bench);
+    const { pid, tailMs, brokerMs, lastBody } = await measureDelay(bench);
+    const alone = await measureClientAlone(bench, lastBody);
     await servers.run();
     const rss = await measureOutage(ledger, { pid, run: kind });
     await scope.run();
@@ -142,6 +158,7 @@ try {
     findings.add(`${kind}: throughput`, perSecond, 'events/s');
     findings.add(`${kind}: added median delay`, addedMs, 'ms');
     rows.push([kind, ...[perSecond, ratio, microseconds, tailMs, addedMs].map(figure), rss.map(figure).join(', then ')]);
+    if (alone !== undefined) rows.push([`${kind}, its client alone`, figure(alone), figure(alone / webhook.perSecond), '', '', '', '']);
     if (ratio < GOAL.ratio) missed.push(`${kind} misses ${GOAL.ratio} times the webhook's rate`);
     if (addedMs > GOAL.addedMs) missed.push(`${kind} adds more than ${GOAL.addedMs} ms`);
   }
