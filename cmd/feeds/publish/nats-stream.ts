@@ -89,6 +89,7 @@ export class StreamConnection implements BrokerConnection {
   /** The batches that have or await their turn. */
   #batchCount = 0;
   #isReplicated = true;
+  #isWorkQueue = false;
   #isDiscarded = false;
 
   constructor(nats: NatsConnection, target: NatsTarget, onStored: (sequence: number) => void) {
@@ -127,6 +128,7 @@ export class StreamConnection implements BrokerConnection {
         `the stream ${stream} has ${flaw}, so it does not acknowledge durable storage`,
         'create it with file storage, limits retention and the defaults for the rest',
       );
+    this.#isWorkQueue = config.retention === 'workqueue';
     this.#isReplicated = config.num_replicas > 1;
     // A server without a quorum responds with the state of its own replica.
     if (this.#isReplicated && cluster?.leader === undefined)
@@ -183,15 +185,23 @@ export class StreamConnection implements BrokerConnection {
     return isChained ? this.#writeChain(messages.map(writeOf)) : this.#writeInTurn(messages, writeOf);
   }
 
-  /** The acknowledgement of the last message implies all others. The first response has the cause of a refusal. */
+  /**
+   * An acknowledgement implies all earlier messages, and the first response has the cause of a refusal. After a later
+   * refusal, the stream shows what it has stored. A work queue may have deleted that, so it acknowledges every message.
+   */
   async #writeChain(writes: readonly Write[]): Promise<Published> {
-    const [first, last] = await Promise.allSettled(
-      writes
-        .map((write, at) => (at === 0 || at === writes.length - 1 ? this.#write(write) : this.#writeUnacknowledged(write)))
-        .filter((response) => response !== undefined),
-    );
-    if (first?.status === 'rejected') throw first.reason;
-    return last?.status === 'rejected' ? { count: 1, isRefused: true } : { count: writes.length, isRefused: false };
+    const counts: Promise<number>[] = [];
+    for (const [at, write] of writes.entries()) {
+      if (at === 0 || at === writes.length - 1 || this.#isWorkQueue) counts.push(this.#write(write).then(() => at + 1));
+      else this.#writeUnacknowledged(write);
+    }
+    let count = 0;
+    for (const result of await Promise.allSettled(counts)) {
+      if (result.status === 'rejected' && count === 0) throw result.reason;
+      if (result.status === 'rejected') break;
+      count = result.value;
+    }
+    return { count, isRefused: count < writes.length };
   }
 
   async #writeInTurn(messages: readonly Message[], writeOf: WriteOf): Promise<Published> {
@@ -215,7 +225,7 @@ export class StreamConnection implements BrokerConnection {
     this.#onStored(seq);
   }
 
-  #writeUnacknowledged({ subject, body, fields }: Write): undefined {
+  #writeUnacknowledged({ subject, body, fields }: Write): void {
     try {
       this.#nats.publish(subject, body, { headers: fields });
     } catch {

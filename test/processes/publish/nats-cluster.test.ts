@@ -1,33 +1,15 @@
-// `ledgerline publish` with a stream that has three replicas. Tests that must control each batch use the publisher's
-// link without its consumer.
+// `ledgerline publish` with a stream that has three replicas.
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer } from 'node:net';
 import { describe, test } from 'node:test';
-import { BrokerLink } from '../../../cmd/feeds/publish/broker-link.ts';
-import { parseTarget } from '../../../cmd/feeds/publish/broker-target.ts';
-import { natsConnector } from '../../../cmd/feeds/publish/nats.ts';
 import { startNats } from '../../support/brokers/nats.ts';
 import { startNatsCluster } from '../../support/brokers/nats-cluster.ts';
 import { TestPostgres } from '../../support/postgres.ts';
 import { needs } from '../../support/prerequisites.ts';
 import { type CleanupScope, until } from '../../support/processes.ts';
+import { linkTo } from './nats-link.ts';
 import { range, scopeOf, shopOf, twoDatabases } from './publishers.ts';
-
-/** The body of each message is its offset. */
-function linkTo(scope: CleanupScope, stream: string, addresses: readonly string[]) {
-  const target = parseTarget({ to: `nats://${addresses.join()}`, stream, subject: stream });
-  assert.ok(target.broker === 'nats');
-  const connector = natsConnector(target, (sequence) => assert.fail(`the stream has lost the sequence ${sequence}`));
-  const link = new BrokerLink({ target, credentialsFile: undefined, caFile: undefined }, connector);
-  scope.after(async () => link.close());
-  const send = (offsets: readonly number[], partition = 1): Promise<number> => {
-    const messages = offsets.map((offset) => ({ offset, id: `${offset}`, key: '', body: Buffer.from(`${offset}`) }));
-    const storedThrough = async (body: Buffer | undefined) => Number(body ?? 0);
-    return link.send({ partition, generation: 'first', messages, storedThrough }, new AbortController().signal);
-  };
-  return { send, check: () => link.check() };
-}
 
 /** A proxy that passes the first `bytesMax` bytes from its clients, and the rest after `open`. */
 async function startGate(scope: CleanupScope, address: string, bytesMax: number) {

@@ -1,0 +1,21 @@
+// The link of a publisher without its consumer, for tests that must control each batch.
+import assert from 'node:assert/strict';
+import { BrokerLink } from '../../../cmd/feeds/publish/broker-link.ts';
+import { parseTarget } from '../../../cmd/feeds/publish/broker-target.ts';
+import { natsConnector } from '../../../cmd/feeds/publish/nats.ts';
+import type { CleanupScope } from '../../support/processes.ts';
+
+/** The body of each message is its offset. */
+export function linkTo(scope: CleanupScope, stream: string, addresses: readonly string[]) {
+  const target = parseTarget({ to: `nats://${addresses.join()}`, stream, subject: stream });
+  assert.ok(target.broker === 'nats');
+  const connector = natsConnector(target, (sequence) => assert.fail(`the stream has lost the sequence ${sequence}`));
+  const link = new BrokerLink({ target, credentialsFile: undefined, caFile: undefined }, connector);
+  scope.after(async () => link.close());
+  const send = (offsets: readonly number[], partition = 1): Promise<number> => {
+    const messages = offsets.map((offset) => ({ offset, id: `${offset}`, key: '', body: Buffer.from(`${offset}`) }));
+    const storedThrough = async (body: Buffer | undefined) => Number(body ?? 0);
+    return link.send({ partition, generation: 'first', messages, storedThrough }, new AbortController().signal);
+  };
+  return { send, check: () => link.check() };
+}
