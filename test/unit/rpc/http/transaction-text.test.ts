@@ -52,6 +52,18 @@ test('every kind of transaction, also without each field that may be absent', as
     assert.match(log.map(transactionText).join(), new RegExp(`"${name}":\\[?\\{`));
 });
 
+test('the members keep their order', () => {
+  const members = [
+    '"partition":1,"offset":2,"place":"p","index":3,"term":4,"timestamp":5,"type":"t","header":6,"key":"k","locks":[],"seen":1',
+    '"isVoid":false,"legs":[],"balances":{},"holds":[],"created":[],"assets":{},"effectiveAt":7,"tags":{},"caller":"c","via":"v"',
+    '"changed":[],"reverses":[],"partlyReverses":[],"reinstates":[],"closedBefore":8,"forcedLegs":[],"refundedLegs":[],"data":"d"',
+  ];
+  const text = `{${members.join()}}`;
+  const transaction = { ...JSON.parse(text), key: { named: 'k' }, data: Buffer.from('d') };
+  assert.equal(transactionText(transaction), text);
+  assert.equal(transactionText({ ...transaction, place: undefined }), text.replace('"place":"p",', ''));
+});
+
 test('each event has the time of its own transaction', () => {
   const encoder = new WebhookEventEncoder();
   const timeOf = (timestamp: number) => JSON.parse(encoder.encode({ timestamp, isVoid: false } as CommittedTransaction)).timestamp;
