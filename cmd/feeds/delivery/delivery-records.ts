@@ -212,14 +212,17 @@ export class DeliveryRecords {
     });
   }
 
-  /** Records a description of where the events go, and returns the previous one. */
-  replaceDestination(destination: string): Promise<string | undefined> {
-    return this.#writeOnce(async (records) => {
-      const key = `${prefixOf(this.#identity)}/destination`;
-      const previous = await records.get(key);
-      await records.set(key, destination);
-      return previous;
-    });
+  /** A description of the last destination that has acknowledged events. */
+  destination(): Promise<string | undefined> {
+    return readRecords(this.#database, (records) => records.get(this.#destinationKey));
+  }
+
+  setDestination(destination: string): Promise<void> {
+    return this.#writeOnce((records) => records.set(this.#destinationKey, destination));
+  }
+
+  get #destinationKey(): string {
+    return `${prefixOf(this.#identity)}/destination`;
   }
 
   /** The first origin is the first checkpoint, so a new database that starts there has the same generation. */

@@ -33,9 +33,9 @@ export async function startPublisher(delivery: Delivery, settings: PublisherSett
   return { ended: ended.finally(() => link.close()), status, close, probe: () => link.check() };
 }
 
-/** It only warns, because a new user often corrects a mistyped name. */
+/** It only warns, because the old destination may have been replaced on purpose. */
 async function checkDestination({ records }: Delivery, destination: string, log: Logger): Promise<void> {
-  const previous = await records.replaceDestination(destination);
+  const previous = await records.destination();
   if (previous === undefined || previous === destination) return;
   if ([...(await records.checkpoints()).values()].every(({ position }) => position === '0')) return;
   log.warn(
@@ -78,6 +78,7 @@ class Publisher {
   readonly #parts: PublisherParts;
   readonly #activity = new Activity();
   readonly #runs = new WeakMap<AbortSignal, PartitionRun>();
+  #isDestinationRecorded = false;
 
   constructor(parts: PublisherParts) {
     const { delivery, settings, selection } = parts;
@@ -97,6 +98,7 @@ class Publisher {
     try {
       const count = await this.#publish(batch, context);
       failures.clear();
+      this.#recordDestination();
       return count;
     } catch (cause) {
       if (context.signal.aborted) throw cause;
@@ -106,6 +108,16 @@ class Publisher {
       if (cause instanceof Oversize) this.running.stop(this.#oversizeError(first, cause));
       throw new BrokerError(`offset ${offset} of partition ${partition} was not published: ${reason}`, hint, cause);
     }
+  }
+
+  /** The record serves only a warning, so no batch waits for it. After a failure, the next batch writes it. */
+  #recordDestination(): void {
+    if (this.#isDestinationRecorded) return;
+    const { delivery, settings } = this.#parts;
+    this.#isDestinationRecorded = true;
+    delivery.records.setDestination(destinationOf(settings.target)).catch(() => {
+      this.#isDestinationRecorded = false;
+    });
   }
 
   async #publish(batch: Batch<EventMessage>, context: BatchContext): Promise<number> {

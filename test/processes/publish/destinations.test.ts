@@ -9,7 +9,8 @@ import { startNats, type TestNats } from '../../support/brokers/nats.ts';
 import { TestPostgres } from '../../support/postgres.ts';
 import { NEWER_NODE, needs } from '../../support/prerequisites.ts';
 import { Cleanups } from '../../support/processes.ts';
-import { offsetsOf, type Rig, retries, shopOf, twoDatabases } from './publishers.ts';
+import { linkTo } from './nats-link.ts';
+import { offsetsOf, type Rig, range, retries, scopeOf, shopOf, twoDatabases } from './publishers.ts';
 
 describe('the destination of a publisher on NATS', { skip: needs('NATS', 'PostgreSQL'), concurrency: 2 }, () => {
   const cleanups = new Cleanups();
@@ -41,6 +42,36 @@ describe('the destination of a publisher on NATS', { skip: needs('NATS', 'Postgr
     await retries(shop.start(), /was not published: .*interest retention/);
     const { state } = await rig.broker.call<{ state: { last_seq: number } }>('STREAM.INFO.interest');
     assert.deepEqual([state.last_seq, (await shop.partitions())[0]?.checkpoint], [0, 0]);
+  });
+
+  // Only the first message of such a batch used to count. A consumer deleted the others, so they were sent again.
+  test('gets no event twice if it is a work queue that fills within a batch', async (context) => {
+    const destination = await rig.broker.create('queue', { retention: 'workqueue', max_msgs: 6, discard: 'new' });
+    const { send } = linkTo(scopeOf(context), 'queue', [new URL(rig.broker.url).host]);
+    const offsets = range(1, 10);
+    const consumed: number[] = [];
+    for (let count = 0; count < offsets.length; ) {
+      count += await send(offsets.slice(count));
+      consumed.push(...(await destination.read()).map(({ body }) => Number(body)));
+      await rig.broker.call('STREAM.PURGE.queue');
+    }
+    assert.deepEqual(consumed, offsets);
+  });
+
+  // The warning advises a replay, which would repeat every event.
+  test('is not reported as changed after a mistyped one that received nothing', async (context) => {
+    const shop = await shopOf(context, rig, { name: 'corrected', partitions: 1 });
+    const first = shop.start();
+    await shop.catchesUp();
+    await first.stop();
+    await shop.payments.pay(1);
+    const mistyped = shop.start(rig.broker.destination('mistyped').flags.join(' '));
+    await retries(mistyped, /no stream mistyped/);
+    await mistyped.stop();
+    const corrected = shop.start();
+    await shop.catchesUp();
+    assert.match(mistyped.err, /publisher-destination-changed/);
+    assert.doesNotMatch(corrected.err, /publisher-destination-changed/);
   });
 
   // The last message was of another generation, so the instance used to send its batch again after that message.
