@@ -239,7 +239,7 @@ export class DeliveryRecords {
     const { moveCommand } = this.#identity;
     return new CommandError(`${labelOf(this.#identity)} cannot continue in partition ${partition}: ${why}`, {
       code: 'OTHER_HISTORY',
-      hint: `check --url and --database. If the cluster was restored, run \`${moveCommand(partition, 'OFFSET')}\` with the first offset that the backup lacks, or with the one after the checkpoint if that is lower`,
+      hint: `check --url and --database. If the cluster was restored, run \`${moveCommand(partition, 'OFFSET')}\` with the first offset that the backup lacks, or with the one after the checkpoint if that is lower. For an unrelated cluster, use another name`,
     });
   }
 
@@ -251,7 +251,7 @@ export class DeliveryRecords {
       const next = offsetOf((await this.#consumer(records).read(partition)) ?? '0') + 1;
       throw usageError(
         `${labelOf(this.#identity)} has the filters \`${shellLine(filters)}\`, and this instance has \`${shellLine(selection.filters)}\``,
-        `to change them, stop all instances, move the ${this.#identity.kind.noun} to its present position, now with \`${moveCommand(partition, next)}\`, and start the new ones`,
+        `to change them, stop all instances, move the ${this.#identity.kind.noun} to its present position, now with \`${moveCommand(partition, next)}\`, and start the new ones. To send what the old filters have skipped, then move it to an earlier offset`,
       );
     }
     const other = selection.partitions.find((partition) => clusters[partition] !== cluster);
