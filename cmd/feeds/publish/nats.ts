@@ -9,9 +9,12 @@ import { StreamConnection } from './nats-stream.ts';
 /** An idle connection is closed after three pings without a response. */
 const PING_MS = 5_000;
 
-/** `onTruncated` is called if the stream assigns a sequence that it had already acknowledged. */
-export function natsConnector(target: NatsTarget, onTruncated: (sequence: number) => void): Connect {
-  let highest = 0;
+/**
+ * `onTruncated` is called if the stream assigns a sequence that it had already acknowledged. With `isContinued`, it has
+ * acknowledged at least the first one to an earlier run.
+ */
+export function natsConnector(target: NatsTarget, onTruncated: (sequence: number) => void, { isContinued = false } = {}): Connect {
+  let highest = isContinued ? 1 : 0;
   const onStored = (sequence: number): void => {
     if (sequence <= highest) onTruncated(sequence);
     highest = sequence;

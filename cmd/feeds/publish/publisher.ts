@@ -23,40 +23,42 @@ export interface PublisherSettings extends LinkSettings {
 
 export async function startPublisher(delivery: Delivery, settings: PublisherSettings, log: Logger): Promise<Feed> {
   const { target, options } = settings;
-  const link = new BrokerLink(settings, await loadConnector(target, log));
   const selection = await prepare(delivery, options, log);
   const { addresses, allowsPlaintext: _, ...destination } = target;
   const fields = { ...destination, addresses: addresses.map(addressText), filters: selection.filters };
   log.info({ event: 'publisher-started', ...fields }, 'starting the publisher');
-  await checkDestination(delivery, destinationOf(target), log);
+  const previous = await previousDestination(delivery);
+  const isContinued = previous === destinationOf(target);
+  // It only warns, because the old destination may have been replaced on purpose.
+  if (previous !== undefined && !isContinued)
+    log.warn(
+      { event: 'publisher-destination-changed', destination: destinationOf(target), previous },
+      'the new destination gets only the events after the checkpoint: replay with `ledgerline publish move`, or use another name',
+    );
+  const link = new BrokerLink(settings, await loadConnector(target, log, { isContinued }));
   const { ended, status, close } = new Publisher({ delivery, settings, selection, link, log }).running;
   return { ended: ended.finally(() => link.close()), status, close, probe: () => link.check() };
 }
 
-/** It only warns, because the old destination may have been replaced on purpose. */
-async function checkDestination({ records }: Delivery, destination: string, log: Logger): Promise<void> {
-  const previous = await records.destination();
-  if (previous === undefined || previous === destination) return;
-  if ([...(await records.checkpoints()).values()].every(({ position }) => position === '0')) return;
-  log.warn(
-    { event: 'publisher-destination-changed', destination, previous },
-    'the new destination gets only the events after the checkpoint: replay with `ledgerline publish move`, or use another name',
-  );
+/** The destination that has the events up to the checkpoints, if there are any. */
+async function previousDestination({ records }: Delivery): Promise<string | undefined> {
+  const isAtBeginning = [...(await records.checkpoints()).values()].every(({ position }) => position === '0');
+  return isAtBeginning ? undefined : records.destination();
 }
 
 /** Loads only the client of this broker. */
-async function loadConnector(target: Target, log: Logger): Promise<Connect> {
+async function loadConnector(target: Target, log: Logger, history: { readonly isContinued: boolean }): Promise<Connect> {
   if (target.broker === 'kafka')
     return (await import('./kafka.ts')).kafkaConnector(target, (reason) =>
       log.warn({ event: 'publisher-topic-unchecked', reason }, 'cannot check that the topic is not compacted: allow DescribeConfigs on it'),
     );
   if (target.broker === 'rabbitmq') return (await import('./rabbitmq.ts')).rabbitConnector(target);
-  return (await import('./nats.ts')).natsConnector(target, (sequence) =>
+  const onTruncated = (sequence: number): void =>
     log.error(
       { event: 'publisher-stream-truncated', sequence },
-      'the stream has lost acknowledged messages, or was created again: replay them with `ledgerline publish move`',
-    ),
-  );
+      'the stream has lost acknowledged messages, or was created again: replay them with `ledgerline publish move`, unless that is done',
+    );
+  return (await import('./nats.ts')).natsConnector(target, onTruncated, history);
 }
 
 interface PublisherParts {

@@ -71,7 +71,24 @@ describe('the destination of a publisher on NATS', { skip: needs('NATS', 'Postgr
     const corrected = shop.start();
     await shop.catchesUp();
     assert.match(mistyped.err, /publisher-destination-changed/);
-    assert.doesNotMatch(corrected.err, /publisher-destination-changed/);
+    assert.doesNotMatch(corrected.err, /publisher-destination-changed|publisher-stream-truncated/);
+  });
+
+  test('is reported if it was created again, whether or not the publisher was running', async (context) => {
+    const shop = await shopOf(context, rig, { name: 'recreated', partitions: 1 });
+    const recreate = async () => {
+      await rig.broker.call('STREAM.DELETE.recreated');
+      await rig.broker.create('recreated');
+      await shop.payments.pay(1);
+    };
+    const running = shop.start();
+    await shop.catchesUp();
+    assert.doesNotMatch(running.err, /publisher-stream-truncated/);
+    await recreate();
+    await running.logs(/"publisher-stream-truncated","sequence":1/);
+    await running.stop();
+    await recreate();
+    await shop.start().logs(/"publisher-stream-truncated","sequence":1/);
   });
 
   // The last message was of another generation, so the instance used to send its batch again after that message.
