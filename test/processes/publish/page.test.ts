@@ -1,4 +1,4 @@
-// Runs the commands of docs/brokers.md, with destinations that are prepared as the page describes.
+// Runs the commands of docs/brokers.md, except for the brokers' own tools. Their APIs prepare the same destinations.
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { test } from 'node:test';
@@ -10,7 +10,7 @@ import { startRabbitMq } from '../../support/brokers/rabbitmq.ts';
 import { Page } from '../../support/page.ts';
 import { NEWER_NODE, needs } from '../../support/prerequisites.ts';
 import { MAIN, temporaryDirectory, until } from '../../support/processes.ts';
-import { Instance, openShop } from '../webhook/instances.ts';
+import { Instance } from '../webhook/instances.ts';
 
 test('the commands of the page get a payment into each broker', {
   skip: needs('kcat', 'NATS', 'RabbitMQ', 'a newer Node.js'),
@@ -20,39 +20,45 @@ test('the commands of the page get a payment into each broker', {
   const env = { PATH: process.env.PATH, XDG_CONFIG_HOME: cwd, LEDGERLINE_URL: memory.url, LEDGERLINE_TIMEOUT: '60s' };
   const shell = (line: string): Instance =>
     Instance.of(context, spawn('sh', ['-c', `ledgerline() { exec "$0" '${MAIN}' "$@" >&2; }; ${line}`, NEWER_NODE], { cwd, env }));
-  await openShop(memory.ledger);
-  const payment = { key: 'order-1', from: 'buyer', to: 'merchants:7', amount: 500n, tags: { merchant: 'm7' } };
-  const { offset } = await memory.ledger.accounts().transfer(payment);
+  const page = new Page('docs/brokers.md');
+  await shell(page.next('ledgerline accounts open')).exits(0, /shop/);
+  await shell(page.next('ledgerline transfer')).exits(0, /12\.00/);
+  const offset = await memory.ledger.committedOffset();
   const publish = async (command: string, destination: TestDestination, count = offset) => {
     const publisher = shell(command);
     await until('the broker has the payment', async () => (await destination.count()) >= count || publisher.code !== undefined);
     await publisher.stop();
-    return (await destination.read()).filter(({ body }) => JSON.parse(body).data.key === payment.key);
+    return (await destination.read()).filter(({ body }) => JSON.parse(body).data.key === 'order-1');
   };
-  const page = new Page('docs/brokers.md');
   const run = (url: string): string => page.next('ledgerline publish run').replace(/\w+:\/\/127\.0\.0\.1:\d+/, url);
 
   const kafka = await openKafka(context);
+  page.next('kafka-topics.sh');
   const topic = await kafka.create('ledger');
   const toKafka = run(kafka.url).replace('--topic ledger', ['--topic', topic.name, ...kafka.accessFlags].join(' '));
   assert.deepEqual(
     (await publish(toKafka, topic)).map(({ key }) => key),
     ['m7'],
   );
+  page.next('kcat -C');
 
   const allowed = ['ledgerline.>', '$JS.API.STREAM.INFO.LEDGER', '$JS.API.STREAM.MSG.GET.LEDGER'];
   const permissions = `{ publish: ${JSON.stringify(allowed)}, subscribe: "_INBOX.>" }`;
   const users = `[{ user: reader, password: a }, { user: publisher, password: b, permissions: ${permissions} }]`;
   const configuration = `authorization { timeout: 30, users: ${users} }\nno_auth_user: publisher`;
   const nats = await startNats(context, { authentication: { configuration, reader: { user: 'reader', pass: 'a' } } });
-  const stream = await nats.create('LEDGER', { subjects: ['ledgerline.>'] });
+  const [, subject = '', , request = ''] = page.next('nats request').split("'");
+  await nats.call(subject.replace('$JS.API.', ''), JSON.parse(request));
+  const stream = nats.destination('LEDGER');
   const toNats = run(nats.url);
   assert.deepEqual(
     (await publish(toNats, stream)).map(({ subject }) => subject),
     ['ledgerline.1'],
   );
+  page.next('nats stream view LEDGER');
 
   const rabbit = await startRabbitMq(context);
+  for (const part of ['exchange', 'queue', 'binding']) page.next(`rabbitmqadmin declare ${part}`);
   const queue = await rabbit.create('ledger');
   await rabbit.withChannel(async (channel) => {
     await channel.unbindQueue('ledger', 'ledger', '#');
@@ -62,6 +68,7 @@ test('the commands of the page get a payment into each broker', {
     (await publish(run(rabbit.url), queue)).map(({ subject }) => subject),
     ['ledgerline.1'],
   );
+  page.next('rabbitmqadmin get');
 
   await shell(page.next('ledgerline publish status')).exits(0, new RegExp(`^publisher to_nats\n[^]*next offset ${offset + 1}, lag 0`));
   await shell(page.next('ledgerline publish move')).exits(0, /it replays offsets 1 to/);
