@@ -259,7 +259,7 @@ kubernetes-test: build
 planted-bugs: build
 	@$(NODE) build/test/planted-bugs/main.js
 	@$(NODE) --test --test-name-pattern='what unit tests catch' build/test/planted-bugs/bank.test.js
-	@$(NODE) --test build/test/checking/*/planted-bugs.test.js build/test/checking/model/membership-bugs.test.js
+	@$(NODE) --test build/test/checking/*/planted-bugs.test.js build/test/checking/model/scenario-bugs.test.js
 
 ## Check that a chaos run detects each bug within two minutes. BUG=hold-captured-twice selects one
 chaos-planted-bugs: build

@@ -35,7 +35,7 @@ export const BUG_FILES: Readonly<Record<string, readonly Catcher[]>> = {
   'planted-bugs/bank': ['simulator', 'unit'],
   'checking/crash-states/planted-bugs': ['crashStates'],
   'checking/exhaustive/planted-bugs': ['exhaustive'],
-  'checking/model/membership-bugs': ['plays'],
+  'checking/model/scenario-bugs': ['plays'],
   'checking/model/planted-bugs': ['model'],
   'processes/publish/planted-bugs': ['publisher'],
 };

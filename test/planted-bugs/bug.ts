@@ -40,7 +40,7 @@ export interface Bug extends Change {
     /** Keeps the core's assertions enabled, because the simulated node would loop forever without them. */
     readonly hasAssertions?: true;
   };
-  /** The golden membership scenarios break this rule of the model. */
+  /** The golden scenarios break this rule of the model. */
   readonly plays?: Rule;
   /** The test of site-loss.test.ts whose name starts with `test` fails with this message. */
   readonly siteLoss?: { readonly test: string; readonly message: string };

@@ -30,7 +30,7 @@ export const RAFT_BUGS = {
     find: 'lastIndex: Math.min(write.lastIndex, lastIndex)',
     replace: 'lastIndex: write.lastIndex',
     unit: 'unit/consensus/core/durability: an index becomes durable with the write of its current entry, not with an earlier write of that index',
-    model: { rules: ['state-says-so', 'sent-when-durable'], seed: 485 },
+    plays: 'state-says-so',
   },
   'own-vote-counts-early': {
     story: 'A candidate requests votes, and counts its own, before that is durable.',

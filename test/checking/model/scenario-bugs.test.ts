@@ -1,5 +1,5 @@
-// Checks that the model detects planted membership bugs: with each bug, the golden scenarios violate the thesis, and
-// the model names the rule.
+// Checks that the model detects planted bugs that random histories rarely show: with each bug, a golden scenario
+// violates Raft, and the model names the rule.
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
@@ -13,10 +13,10 @@ import { selectedBugs } from '../../runner/selected-bugs.ts';
 const COPIED = ['test/golden', 'test/checking/model'];
 
 const files = playNames()
-  .filter((name) => name.startsWith('membership-'))
+  .filter((name) => name.startsWith('membership-') || name === 'overwritten-under-slow-write.txt')
   .map((name) => join(PLAYS, name));
 
-describe('planted membership bugs are detected in the traces of the golden scenarios', { concurrency: 2 }, () => {
+describe('planted bugs are detected in the traces of the golden scenarios', { concurrency: 2 }, () => {
   for (const bug of selectedBugs(caughtBy('plays'))) {
     test(`${bug.name}: ${bug.story}`, () =>
       withBug(bug, { copied: COPIED, hasAssertions: false }, async (root) => {
