@@ -17,6 +17,7 @@ import {
   TooLarge,
 } from './broker.ts';
 import type { NatsTarget } from './broker-target.ts';
+import type { StreamHistory } from './nats-history.ts';
 
 /** The `err_code` values of the JetStream API. */
 const ERROR = { noMessage: 10037, tooLarge: 10054, noStream: 10059, otherStream: 10060, wrongLastId: 10070, wrongSequence: 10071 };
@@ -82,7 +83,7 @@ interface Published {
 export class StreamConnection implements BrokerConnection {
   readonly #nats: NatsConnection;
   readonly #target: NatsTarget;
-  readonly #onStored: (sequence: number) => void;
+  readonly #history: StreamHistory;
   #position: Position | undefined;
   /** The conditions cover the whole stream, so the batches of all partitions take turns. */
   #turn: Promise<unknown> = Promise.resolve();
@@ -92,10 +93,10 @@ export class StreamConnection implements BrokerConnection {
   #isWorkQueue = false;
   #isDiscarded = false;
 
-  constructor(nats: NatsConnection, target: NatsTarget, onStored: (sequence: number) => void) {
+  constructor(nats: NatsConnection, target: NatsTarget, history: StreamHistory) {
     this.#nats = nats;
     this.#target = target;
-    this.#onStored = onStored;
+    this.#history = history;
   }
 
   get isClosed(): boolean {
@@ -141,6 +142,7 @@ export class StreamConnection implements BrokerConnection {
     // The sequence is read first, so that any later write by another instance fails the first condition.
     const position = this.#position ?? { sequence: await this.check(), stored: new Map() };
     this.#position = undefined;
+    if (position.sequence === 0) await this.#history.foundEmpty();
     if (position.stored.get(partition)?.generation !== generation)
       position.stored.set(partition, { generation, offset: await this.#readStoredOffset(batch) });
     const storedOffset = position.stored.get(partition)?.offset ?? 0;
@@ -222,7 +224,7 @@ export class StreamConnection implements BrokerConnection {
     const { seq, duplicate, error } = await this.#request(subject, body, fields);
     if (error !== undefined) throw this.#refusal(error);
     if (seq !== sequence || duplicate === true) throw this.#conflict(`it has the sequence ${seq}`);
-    this.#onStored(seq);
+    this.#history.stored(seq);
   }
 
   #writeUnacknowledged({ subject, body, fields }: Write): void {

@@ -4,21 +4,13 @@ import { createConnection } from 'node:net';
 import { connect, errors, jwtAuthenticator, type NodeConnectionOptions } from '@nats-io/transport-node';
 import { type Address, addressText, BrokerError, CONNECT_MS, type Connect, type ConnectionSettings, reasonOf } from './broker.ts';
 import type { NatsTarget } from './broker-target.ts';
+import type { StreamHistory } from './nats-history.ts';
 import { StreamConnection } from './nats-stream.ts';
 
 /** An idle connection is closed after three pings without a response. */
 const PING_MS = 5_000;
 
-/**
- * `onTruncated` is called if the stream assigns a sequence that it had already acknowledged. With `isContinued`, it has
- * acknowledged at least the first one to an earlier run.
- */
-export function natsConnector(target: NatsTarget, onTruncated: (sequence: number) => void, { isContinued = false } = {}): Connect {
-  let highest = isContinued ? 1 : 0;
-  const onStored = (sequence: number): void => {
-    if (sequence <= highest) onTruncated(sequence);
-    highest = sequence;
-  };
+export function natsConnector(target: NatsTarget, history: StreamHistory): Connect {
   const silent = new Set<string>();
   return async (settings) => {
     const address = addressText(settings);
@@ -33,7 +25,7 @@ export function natsConnector(target: NatsTarget, onTruncated: (sequence: number
       if (!(cause instanceof errors.AuthorizationError || cause instanceof errors.UserAuthenticationExpiredError)) throw cause;
       throw new BrokerError(`NATS refused the credentials: ${reasonOf(cause)}`, 'check --credentials-file');
     });
-    const stream = new StreamConnection(nats, target, onStored);
+    const stream = new StreamConnection(nats, target, history);
     try {
       await stream.check();
     } catch (error) {

@@ -12,6 +12,7 @@ import { addressText, BrokerError, type Connect } from './broker.ts';
 import { BrokerLink, type LinkSettings } from './broker-link.ts';
 import { destinationOf, type Target } from './broker-target.ts';
 import { type EventMessage, messageEncoder, referenceTo } from './event-message.ts';
+import { StreamHistory } from './nats-history.ts';
 
 /** One batch is in flight while the next is read. */
 const PENDING_MAX = 2 * BATCH_MESSAGES_MAX;
@@ -28,14 +29,13 @@ export async function startPublisher(delivery: Delivery, settings: PublisherSett
   const fields = { ...destination, addresses: addresses.map(addressText), filters: selection.filters };
   log.info({ event: 'publisher-started', ...fields }, 'starting the publisher');
   const previous = await previousDestination(delivery);
-  const isContinued = previous === destinationOf(target);
   // It only warns, because the old destination may have been replaced on purpose.
-  if (previous !== undefined && !isContinued)
+  if (previous !== undefined && previous !== destinationOf(target))
     log.warn(
       { event: 'publisher-destination-changed', destination: destinationOf(target), previous },
       'the new destination gets only the events after the checkpoint: replay with `ledgerline publish move`, or use another name',
     );
-  const link = new BrokerLink(settings, await loadConnector(target, log, { isContinued }));
+  const link = new BrokerLink(settings, await loadConnector(delivery, target, log));
   const { ended, status, close } = new Publisher({ delivery, settings, selection, link, log }).running;
   return { ended: ended.finally(() => link.close()), status, close, probe: () => link.check() };
 }
@@ -47,7 +47,7 @@ async function previousDestination({ records }: Delivery): Promise<string | unde
 }
 
 /** Loads only the client of this broker. */
-async function loadConnector(target: Target, log: Logger, history: { readonly isContinued: boolean }): Promise<Connect> {
+async function loadConnector(delivery: Delivery, target: Target, log: Logger): Promise<Connect> {
   if (target.broker === 'kafka')
     return (await import('./kafka.ts')).kafkaConnector(target, (reason) =>
       log.warn({ event: 'publisher-topic-unchecked', reason }, 'cannot check that the topic is not compacted: allow DescribeConfigs on it'),
@@ -58,7 +58,8 @@ async function loadConnector(target: Target, log: Logger, history: { readonly is
       { event: 'publisher-stream-truncated', sequence },
       'the stream has lost acknowledged messages, or was created again: replay them with `ledgerline publish move`, unless that is done',
     );
-  return (await import('./nats.ts')).natsConnector(target, onTruncated, history);
+  const isContinued = async (): Promise<boolean> => (await previousDestination(delivery)) === destinationOf(target);
+  return (await import('./nats.ts')).natsConnector(target, new StreamHistory({ isContinued, onTruncated }));
 }
 
 interface PublisherParts {

@@ -91,6 +91,25 @@ describe('the destination of a publisher on NATS', { skip: needs('NATS', 'Postgr
     await shop.start().logs(/"publisher-stream-truncated","sequence":1/);
   });
 
+  test('is reported by a standby that started before the first event, even if no write is acknowledged', async (context) => {
+    const shop = await shopOf(context, rig, { name: 'unacknowledged', partitions: 1 });
+    const remove = () => rig.broker.call('STREAM.DELETE.unacknowledged');
+    await remove();
+    const first = shop.start();
+    await retries(first, /has no stream/);
+    const standby = shop.start();
+    await standby.logs(/"state":"waiting"/);
+    await rig.broker.create('unacknowledged');
+    await shop.catchesUp();
+    await first.stop();
+    await remove();
+    await rig.broker.create('unacknowledged', { max_bytes: 1, discard: 'new' });
+    await shop.payments.pay(1);
+    await shop.waitFor('a third attempt fails', async () => ((await shop.partitions())[0]?.blockedBy?.attempts ?? 0) >= 3);
+    assert.equal(standby.err.match(/"publisher-stream-truncated","sequence":1/g)?.length, 1);
+    assert.doesNotMatch(first.err, /publisher-stream-truncated/);
+  });
+
   // The last message was of another generation, so the instance used to send its batch again after that message.
   test('receives nothing from a frozen instance once its successor has written after a move', async (context) => {
     const broker = await startNats(context);

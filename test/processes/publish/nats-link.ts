@@ -3,13 +3,15 @@ import assert from 'node:assert/strict';
 import { BrokerLink } from '../../../cmd/feeds/publish/broker-link.ts';
 import { parseTarget } from '../../../cmd/feeds/publish/broker-target.ts';
 import { natsConnector } from '../../../cmd/feeds/publish/nats.ts';
+import { StreamHistory } from '../../../cmd/feeds/publish/nats-history.ts';
 import type { CleanupScope } from '../../support/processes.ts';
 
 /** The body of each message is its offset. */
 export function linkTo(scope: CleanupScope, stream: string, addresses: readonly string[]) {
   const target = parseTarget({ to: `nats://${addresses.join()}`, stream, subject: stream });
   assert.ok(target.broker === 'nats');
-  const connector = natsConnector(target, (sequence) => assert.fail(`the stream has lost the sequence ${sequence}`));
+  const onTruncated = (sequence: number) => assert.fail(`the stream has lost the sequence ${sequence}`);
+  const connector = natsConnector(target, new StreamHistory({ isContinued: async () => false, onTruncated }));
   const link = new BrokerLink({ target, credentialsFile: undefined, caFile: undefined }, connector);
   scope.after(async () => link.close());
   const send = (offsets: readonly number[], partition = 1): Promise<number> => {
