@@ -22,9 +22,13 @@ export class StreamHistory {
     this.#isReportedEmpty = false;
   }
 
-  /** Precedes a write to a stream that has never had a message, because its acknowledgement may be lost. */
-  async foundEmpty(): Promise<void> {
-    if (this.#isReportedEmpty || (this.#lastSequence === 0 && !(await this.#options.isContinued()))) return;
+  /** Takes the stream's last sequence before a write, because the acknowledgement that shows a loss may not arrive. */
+  async found(sequence: number, readAgain: () => Promise<number>): Promise<void> {
+    if (sequence > 0) this.#isReportedEmpty = false;
+    if (sequence > 0 || this.#isReportedEmpty) return;
+    // A successor may have stored the first events since the sequence was read.
+    const isLost = this.#lastSequence > 0 || ((await this.#options.isContinued()) && (await readAgain()) === 0);
+    if (!isLost) return;
     this.#options.onTruncated(1);
     this.#lastSequence = 0;
     this.#isReportedEmpty = true;

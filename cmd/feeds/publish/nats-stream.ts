@@ -142,7 +142,7 @@ export class StreamConnection implements BrokerConnection {
     // The sequence is read first, so that any later write by another instance fails the first condition.
     const position = this.#position ?? { sequence: await this.check(), stored: new Map() };
     this.#position = undefined;
-    if (position.sequence === 0) await this.#history.foundEmpty();
+    await this.#history.found(position.sequence, () => this.check());
     if (position.stored.get(partition)?.generation !== generation)
       position.stored.set(partition, { generation, offset: await this.#readStoredOffset(batch) });
     const storedOffset = position.stored.get(partition)?.offset ?? 0;

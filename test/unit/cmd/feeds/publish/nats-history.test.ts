@@ -1,0 +1,39 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { StreamHistory } from '../../../../../cmd/feeds/publish/nats-history.ts';
+
+function historyOf({ isContinued }: { readonly isContinued: boolean }) {
+  const reports: number[] = [];
+  const history = new StreamHistory({ isContinued: async () => isContinued, onTruncated: (sequence) => reports.push(sequence) });
+  const find = (sequence: number, later = sequence) => history.found(sequence, async () => later);
+  return { history, reports, find };
+}
+
+test('a new stream is no loss, until it is empty after an acknowledgement', async () => {
+  const { history, reports, find } = historyOf({ isContinued: false });
+  await find(0);
+  history.stored(1);
+  history.stored(7);
+  assert.deepEqual(reports, []);
+  await find(0);
+  history.stored(1);
+  assert.deepEqual(reports, [1]);
+});
+
+test('a sequence that is assigned twice is a loss', () => {
+  const { history, reports } = historyOf({ isContinued: false });
+  for (const sequence of [1, 7, 7, 8]) history.stored(sequence);
+  assert.deepEqual(reports, [7]);
+});
+
+test('each loss is reported once, even if no write between them was acknowledged', async () => {
+  const { reports, find } = historyOf({ isContinued: true });
+  for (const sequence of [0, 0, 1, 0, 0]) await find(sequence);
+  assert.deepEqual(reports, [1, 1]);
+});
+
+test('a stream that a successor has filled since it was read is no loss', async () => {
+  const { reports, find } = historyOf({ isContinued: true });
+  await find(0, 5);
+  assert.deepEqual(reports, []);
+});
