@@ -57,15 +57,15 @@ function membersOf(json: string): string {
 
 /** Unlike the CLI's form, `data` is always a string, so that it has one type and is returned exactly as submitted. */
 export function transactionText(transaction: VisibleTransaction): string {
-  const { seen, isVoid, declined, assets, changed = [], refundedLegs, data, deltas = [] } = transaction;
+  const { seen, isVoid, declined, assets, changed = [], data, deltas = [] } = transaction;
   let text = JSON.stringify(transactionFields(transaction)).slice(0, -1);
   if (seen !== undefined) text += `,"seen":${seen}`;
   text += `,"isVoid":${isVoid}${effectMembers(transaction)}`;
   if (declined !== undefined)
     text += `,"declined":${jsonText({ ...declineFields(declined), from: declined.from, to: declined.to, amount: declined.amount })}`;
   if (assets !== undefined) text += `,"assets":${JSON.stringify(assets)}`;
-  // `jsonText` is several times as slow, and only these two annotations have amounts.
-  const stringify = changed.length > 0 || refundedLegs !== undefined ? jsonText : JSON.stringify;
+  // `jsonText` is several times as slow, and only `changed` has amounts.
+  const stringify = changed.length > 0 ? jsonText : JSON.stringify;
   text += membersOf(stringify(annotationFields(transaction)));
   if (deltas.length > 0) text += `,"deltas":${JSON.stringify(deltas.map(deltaJson))}`;
   else if (data !== undefined) text += data.length === 0 ? ',"data":""' : membersOf(JSON.stringify(bytesMember('data', data)));
