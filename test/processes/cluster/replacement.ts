@@ -107,6 +107,8 @@ export interface OperatorOptions {
   readonly killer: Pick<Killer, 'victim'> | undefined;
   readonly random: Random;
   readonly say: (words: string) => void;
+  /** Whether the node runs a release whose shutdown has no deadline, and can hang. */
+  readonly lacksStopDeadline?: (node: string) => boolean;
 }
 
 /** Replaces nodes through the CLI, and waits for each old node to exit. */
@@ -143,8 +145,9 @@ export class Operator {
     const removedAt = performance.now();
     let isStopped = false;
     const isGone = async (): Promise<boolean> => {
-      if (performance.now() > removedAt + EXIT_GRACE_MS && (await this.#knowsTooFewMembers(old)) && killer?.victim !== old) {
-        say(`stopping ${old}, which knows fewer than two current members`);
+      const reason = performance.now() > removedAt + EXIT_GRACE_MS ? await this.#reasonToStop(old) : undefined;
+      if (reason !== undefined && killer?.victim !== old) {
+        say(`stopping ${old}, which ${reason}`);
         await cluster.kill(old, 'SIGTERM');
         isStopped = true;
       }
@@ -153,6 +156,14 @@ export class Operator {
     await until(`${old}, which was removed, exits by itself`, isGone, CHANGE_MS);
     cluster.forget(old);
     say(`${old} by ${by}, ${how}: ${Math.round(performance.now() - startedAt)} ms`);
+  }
+
+  /** Why the operator must stop a removed node that has not exited, if that is a documented case. */
+  async #reasonToStop(node: string): Promise<string | undefined> {
+    const { cluster, lacksStopDeadline } = this.#options;
+    if (await this.#knowsTooFewMembers(node)) return 'knows fewer than two current members';
+    const isStopping = (await linesSinceStart(cluster, node)).some(({ msg }) => msg === 'stopping');
+    return isStopping && lacksStopDeadline?.(node) === true ? 'hangs in the shutdown of an old release' : undefined;
   }
 
   /**

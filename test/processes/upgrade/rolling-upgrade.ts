@@ -143,6 +143,7 @@ async function checkVersions({ programs }: World, ledger: Ledgerline): Promise<v
   });
 }
 
+const WITH_STOP_DEADLINE = releasesFrom('6f3c8a0');
 const WITH_NEWEST_FORMAT = releasesFrom('6f3c8a0');
 /** It needs the newest format. */
 const GRANT = { key: 'grant', name: 'support', keyPrefix: 'support:', reverseKeys: ['pay:'] };
@@ -195,14 +196,15 @@ async function upgradeWithinFormat(world: World, ledger: Ledgerline): Promise<vo
 }
 
 async function play(world: World): Promise<void> {
-  const { variant, cluster, released, exits, random, say } = world;
+  const { variant, cluster, programs, released, exits, random, say } = world;
   await using ledger = await Ledgerline.connect(cluster.url, { deadlineMs: READY_MS });
   await using old = await released.Ledgerline.connect(cluster.url, { deadlineMs: READY_MS });
   const clients = [ledger, old];
   const loads = clients.map((client, at) => new Load(client, { ...variant.load, partition: at + 1 }));
   // Each client reads what the other one writes.
   const readers = [new Reader(old, 1), new Reader(ledger, 2)];
-  const operator = new Operator({ cluster, exits, killer: undefined, random, say });
+  const lacksStopDeadline = (node: string): boolean => programs.of(node) !== MAIN && !WITH_STOP_DEADLINE.includes(world.commit);
+  const operator = new Operator({ cluster, exits, killer: undefined, random, say, lacksStopDeadline });
   const end = performance.now() + SECONDS * 1_000;
   do {
     for (const to of [MAIN, released.main]) {
