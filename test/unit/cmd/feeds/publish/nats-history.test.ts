@@ -1,3 +1,4 @@
+// Which sequences of a NATS stream count as a loss of acknowledged messages.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { StreamHistory } from '../../../../../cmd/feeds/publish/nats-history.ts';
