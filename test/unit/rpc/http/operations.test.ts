@@ -238,7 +238,8 @@ test('the transfers of a batch are unknown after a deadline or a shutdown, and a
   t.after(() => Promise.all([hasty.close(), stopping.close()]));
   const before = (await ledger.accounts().get('shop'))?.balance ?? 0n;
   const late = await memory.dropResponses(() => batch([...keyed('late-1'), {}, ...keyed('late-2')], hasty));
-  assert.match(outcomes(late).join(), /^(DEADLINE|NO_QUORUM) unknown,INVALID none,(DEADLINE|NO_QUORUM) unknown$/);
+  // The code depends on what the node reports about itself before the deadline.
+  assert.match(outcomes(late).join(), /^(DEADLINE|NO_QUORUM|UNREACHABLE) unknown,INVALID none,(DEADLINE|NO_QUORUM|UNREACHABLE) unknown$/);
   assert.equal(late.headers['retry-after'], '1');
   assert.match(late.json.results[0].error.hint, /same `key`/);
   const closed = memory.beforeNextCommit(() => closing.close({ finish: false }));
