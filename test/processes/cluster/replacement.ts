@@ -10,7 +10,7 @@ import { type Ledgerline, LedgerlineError } from '@ledgerline/client';
 import { EXIT } from '../../../cmd/shared/exit.ts';
 import type { Random } from '../../../cmd/shared/random.ts';
 import type { DevCluster, NodeExit } from '../../../cmd/testkit/dev-cluster.ts';
-import { linesSinceStart } from '../../support/file-damage.ts';
+import { type LogLine, linesSinceStart } from '../../support/file-damage.ts';
 import type { Load } from '../../support/load.ts';
 import { commandsOf, until } from '../../support/processes.ts';
 
@@ -161,8 +161,9 @@ export class Operator {
   /** Why the operator must stop a removed node that has not exited, if that is a documented case. */
   async #reasonToStop(node: string): Promise<string | undefined> {
     const { cluster, lacksStopDeadline } = this.#options;
-    if (await this.#knowsTooFewMembers(node)) return 'knows fewer than two current members';
-    const isStopping = (await linesSinceStart(cluster, node)).some(({ msg }) => msg === 'stopping');
+    const lines = await linesSinceStart(cluster, node);
+    if (this.#knowsTooFewMembers(lines)) return 'knows fewer than two current members';
+    const isStopping = lines.some(({ msg }) => msg === 'stopping');
     return isStopping && lacksStopDeadline?.(node) === true ? 'hangs in the shutdown of an old release' : undefined;
   }
 
@@ -170,8 +171,7 @@ export class Operator {
    * A removed node exits once two peers have confirmed its removal. If it was down during an earlier replacement too,
    * it dials a node that no longer exists instead of the new one, and the operator must stop it.
    */
-  async #knowsTooFewMembers(node: string): Promise<boolean> {
-    const lines = await linesSinceStart(this.#options.cluster, node);
+  #knowsTooFewMembers(lines: readonly LogLine[]): boolean {
     const dialed = new Set(
       lines.flatMap(({ event, about }) => (/^peer-(connected|lost|refused-us)$/.test(`${event}`) ? [`${about}`] : [])),
     );
