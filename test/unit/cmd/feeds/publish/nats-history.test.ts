@@ -15,8 +15,10 @@ test('a new stream is no loss, until it is empty after an acknowledgement', asyn
   await find(0);
   history.stored(1);
   history.stored(7);
+  await find(7);
   assert.deepEqual(reports, []);
   await find(0);
+  assert.deepEqual(reports, [1], 'the report precedes the next acknowledgement');
   history.stored(1);
   assert.deepEqual(reports, [1]);
 });
@@ -30,6 +32,14 @@ test('a sequence that is assigned twice is a loss', () => {
 test('each loss is reported once, even if no write between them was acknowledged', async () => {
   const { reports, find } = historyOf({ isContinued: true });
   for (const sequence of [0, 0, 1, 0, 0]) await find(sequence);
+  assert.deepEqual(reports, [1, 1]);
+});
+
+test('a stream that is empty again after an acknowledgement is another loss', async () => {
+  const { history, reports, find } = historyOf({ isContinued: true });
+  await find(0);
+  history.stored(1);
+  await find(0);
   assert.deepEqual(reports, [1, 1]);
 });
 
