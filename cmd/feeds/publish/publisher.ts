@@ -50,7 +50,10 @@ async function previousDestination({ records }: Delivery): Promise<string | unde
 async function loadConnector(delivery: Delivery, target: Target, log: Logger): Promise<Connect> {
   if (target.broker === 'kafka')
     return (await import('./kafka.ts')).kafkaConnector(target, (reason) =>
-      log.warn({ event: 'publisher-topic-unchecked', reason }, 'cannot check that the topic is not compacted: allow DescribeConfigs on it'),
+      log.warn(
+        { event: 'publisher-topic-unchecked', reason },
+        'cannot read the settings of the topic: check that it is not compacted, and that the user has DescribeConfigs on it',
+      ),
     );
   if (target.broker === 'rabbitmq') return (await import('./rabbitmq.ts')).rabbitConnector(target);
   const onTruncated = (sequence: number): void =>
