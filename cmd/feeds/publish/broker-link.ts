@@ -74,7 +74,7 @@ export class BrokerLink {
     const connection = await this.#connectedWithin({ signal, graceMs: 0 });
     this.#batchesInFlight++;
     try {
-      const count = await within(connection.send(batch), { timeoutMs: ACKNOWLEDGEMENT_MS, signal, graceMs: STOPPING_MS });
+      const count = await within(connection.send(batch, signal), { timeoutMs: ACKNOWLEDGEMENT_MS, signal, graceMs: STOPPING_MS });
       this.#batchesAcknowledged++;
       return count;
     } catch (cause) {

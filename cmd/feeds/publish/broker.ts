@@ -54,9 +54,10 @@ export interface BrokerConnection {
   readonly isClosed: boolean;
   /**
    * Resolves with the number of leading messages that the broker has acknowledged as stored, at least 1. After any
-   * rejection other than a `Refusal`, the connection is discarded.
+   * rejection other than a `Refusal`, the connection is discarded. `lease` is aborted when the instance stops
+   * publishing the partition, as it does after a takeover.
    */
-  send(batch: MessageBatch): Promise<number>;
+  send(batch: MessageBatch, lease: AbortSignal): Promise<number>;
   /** Rejects unless the destination is still usable. It may run while batches are in flight. */
   check(): Promise<unknown>;
   /** Does not wait for the broker. */

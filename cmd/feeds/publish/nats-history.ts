@@ -3,14 +3,15 @@
 export interface HistoryOptions {
   /** Whether the stream has acknowledged events to any instance, and the checkpoints rely on them. */
   readonly isContinued: () => Promise<boolean>;
-  /** Called once for each loss, with the first lost sequence. */
+  /** Called for each loss, with the first lost sequence. A stream that stays empty is reported once under each lease. */
   readonly onTruncated: (sequence: number) => void;
 }
 
 export class StreamHistory {
   readonly #options: HistoryOptions;
   #lastSequence = 0;
-  #isReportedEmpty = false;
+  /** Set while the stream is reported as empty. Once that lease has ended, another instance may have filled the stream. */
+  #leaseOfReport: AbortSignal | undefined;
 
   constructor(options: HistoryOptions) {
     this.#options = options;
@@ -19,18 +20,18 @@ export class StreamHistory {
   stored(sequence: number): void {
     if (sequence <= this.#lastSequence) this.#options.onTruncated(sequence);
     this.#lastSequence = sequence;
-    this.#isReportedEmpty = false;
+    this.#leaseOfReport = undefined;
   }
 
   /** Takes the stream's last sequence before a write, because the acknowledgement that shows a loss may not arrive. */
-  async found(sequence: number, readAgain: () => Promise<number>): Promise<void> {
-    if (sequence > 0) this.#isReportedEmpty = false;
-    if (sequence > 0 || this.#isReportedEmpty) return;
-    // A successor may have stored the first events since the sequence was read.
-    const isLost = this.#lastSequence > 0 || ((await this.#options.isContinued()) && (await readAgain()) === 0);
-    if (!isLost) return;
+  async found(sequence: number, lease: AbortSignal, readAgain: () => Promise<number>): Promise<void> {
+    if (sequence > 0) this.#leaseOfReport = undefined;
+    if (sequence > 0 || this.#leaseOfReport?.aborted === false) return;
+    const hadMessages = this.#lastSequence > 0 || (await this.#options.isContinued());
+    // The response may be stale, or a successor may have stored the first events since.
+    if (!hadMessages || (await readAgain()) > 0) return;
     this.#options.onTruncated(1);
     this.#lastSequence = 0;
-    this.#isReportedEmpty = true;
+    this.#leaseOfReport = lease;
   }
 }

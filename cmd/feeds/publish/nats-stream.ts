@@ -108,10 +108,10 @@ export class StreamConnection implements BrokerConnection {
     this.#nats.close().catch(() => {});
   }
 
-  send(batch: MessageBatch): Promise<number> {
+  send(batch: MessageBatch, lease: AbortSignal): Promise<number> {
     // After a takeover, the first conflict is expected.
     const attempts = () =>
-      this.#attempt(batch).catch((error) => (error instanceof Conflict ? this.#attempt(batch) : Promise.reject(error)));
+      this.#attempt(batch, lease).catch((error) => (error instanceof Conflict ? this.#attempt(batch, lease) : Promise.reject(error)));
     this.#batchCount++;
     const sending = this.#turn.then(attempts).finally(() => this.#batchCount--);
     this.#turn = sending.catch(() => {});
@@ -137,12 +137,12 @@ export class StreamConnection implements BrokerConnection {
     return state.last_seq;
   }
 
-  async #attempt(batch: MessageBatch): Promise<number> {
+  async #attempt(batch: MessageBatch, lease: AbortSignal): Promise<number> {
     const { partition, generation, messages } = batch;
     // The sequence is read first, so that any later write by another instance fails the first condition.
     const position = this.#position ?? { sequence: await this.check(), stored: new Map() };
     this.#position = undefined;
-    await this.#history.found(position.sequence, () => this.check());
+    await this.#history.found(position.sequence, lease, () => this.check());
     if (position.stored.get(partition)?.generation !== generation)
       position.stored.set(partition, { generation, offset: await this.#readStoredOffset(batch) });
     const storedOffset = position.stored.get(partition)?.offset ?? 0;

@@ -110,6 +110,32 @@ describe('the destination of a publisher on NATS', { skip: needs('NATS', 'Postgr
     assert.doesNotMatch(first.err, /publisher-stream-truncated/);
   });
 
+  test('is reported again by an instance that regains the lease and has seen no message since its report', async (context) => {
+    const shop = await shopOf(context, rig, { name: 'twice', partitions: 1 });
+    const recreate = async (settings?: object) => {
+      await rig.broker.call('STREAM.DELETE.twice');
+      await rig.broker.create('twice', settings);
+      await shop.payments.pay(1);
+    };
+    const first = shop.start();
+    await shop.catchesUp();
+    await recreate({ max_bytes: 1, discard: 'new' });
+    await first.logs(/publisher-stream-truncated/);
+    first.kill('SIGSTOP');
+    try {
+      await recreate();
+      const successor = shop.start();
+      await shop.catchesUp();
+      await successor.stop();
+      await recreate();
+    } finally {
+      first.kill('SIGCONT');
+    }
+    await shop.catchesUp();
+    await first.stop();
+    assert.ok((first.err.match(/"publisher-stream-truncated","sequence":1/g)?.length ?? 0) >= 2, first.err);
+  });
+
   // The last message was of another generation, so the instance used to send its batch again after that message.
   test('receives nothing from a frozen instance once its successor has written after a move', async (context) => {
     const broker = await startNats(context);

@@ -6,8 +6,13 @@ import { StreamHistory } from '../../../../../cmd/feeds/publish/nats-history.ts'
 function historyOf({ isContinued }: { readonly isContinued: boolean }) {
   const reports: number[] = [];
   const history = new StreamHistory({ isContinued: async () => isContinued, onTruncated: (sequence) => reports.push(sequence) });
-  const find = (sequence: number, later = sequence) => history.found(sequence, async () => later);
-  return { history, reports, find };
+  let lease = new AbortController();
+  const find = (sequence: number, later = sequence) => history.found(sequence, lease.signal, async () => later);
+  const regainLease = () => {
+    lease.abort();
+    lease = new AbortController();
+  };
+  return { history, reports, find, regainLease };
 }
 
 test('a new stream is no loss, until it is empty after an acknowledgement', async () => {
@@ -43,8 +48,25 @@ test('a stream that is empty again after an acknowledgement is another loss', as
   assert.deepEqual(reports, [1, 1]);
 });
 
+test('an empty stream is reported once under each lease', async () => {
+  const { reports, find, regainLease } = historyOf({ isContinued: true });
+  await find(0);
+  regainLease();
+  await find(0);
+  await find(0);
+  assert.deepEqual(reports, [1, 1]);
+});
+
 test('a stream that a successor has filled since it was read is no loss', async () => {
   const { reports, find } = historyOf({ isContinued: true });
   await find(0, 5);
+  assert.deepEqual(reports, []);
+});
+
+test('one response with an empty stream is no loss, even after an acknowledgement', async () => {
+  const { history, reports, find } = historyOf({ isContinued: false });
+  history.stored(7);
+  await find(0, 7);
+  history.stored(8);
   assert.deepEqual(reports, []);
 });
