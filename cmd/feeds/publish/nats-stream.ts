@@ -57,8 +57,10 @@ function flawOf({ storage, retention, no_ack, persist_mode, subject_transform }:
   return no_ack === true ? 'no acknowledgements' : undefined;
 }
 
-/** What is known about the stream. It stays true for as long as every conditional write succeeds. */
+/** What is known about the stream. It stays true for as long as the lease lasts and every write succeeds. */
 interface Position {
+  /** After it, a successor can fill a new stream to the same sequence, which no condition would detect. */
+  readonly lease: AbortSignal;
   sequence: number;
   /** For each partition, the last offset that the stream has. */
   readonly stored: Map<number, { readonly generation: string; readonly offset: number }>;
@@ -139,8 +141,9 @@ export class StreamConnection implements BrokerConnection {
 
   async #attempt(batch: MessageBatch, lease: AbortSignal): Promise<number> {
     const { partition, generation, messages } = batch;
+    if (this.#position?.lease.aborted) this.#position = undefined;
     // The sequence is read first, so that any later write by another instance fails the first condition.
-    const position = this.#position ?? { sequence: await this.check(), stored: new Map() };
+    const position = this.#position ?? { lease, sequence: await this.check(), stored: new Map() };
     this.#position = undefined;
     await this.#history.found(position.sequence, lease, () => this.check());
     if (position.stored.get(partition)?.generation !== generation)

@@ -58,6 +58,20 @@ describe('the destination of a publisher on NATS', { skip: needs('NATS', 'Postgr
     assert.deepEqual(consumed, offsets);
   });
 
+  test('gets no event twice if it was created again and refilled to the sequence that a standby remembers', async (context) => {
+    const link = () => linkTo(scopeOf(context), 'refilled', [new URL(rig.broker.url).host]);
+    const [first, successor] = [link(), link()];
+    await rig.broker.create('refilled');
+    await first.send([1, 2]);
+    await rig.broker.call('STREAM.DELETE.refilled');
+    const destination = await rig.broker.create('refilled');
+    await successor.send([3, 4]);
+    first.regainLease();
+    assert.equal(await first.send([3, 4]), 2);
+    const stored = (await destination.read()).map(({ body }) => Number(body));
+    assert.deepEqual(stored, [3, 4]);
+  });
+
   // The warning advises a replay, which would repeat every event.
   test('is not reported as changed after a mistyped one that received nothing', async (context) => {
     const shop = await shopOf(context, rig, { name: 'corrected', partitions: 1 });

@@ -14,10 +14,15 @@ export function linkTo(scope: CleanupScope, stream: string, addresses: readonly 
   const connector = natsConnector(target, new StreamHistory({ isContinued: async () => false, onTruncated }));
   const link = new BrokerLink({ target, credentialsFile: undefined, caFile: undefined }, connector);
   scope.after(async () => link.close());
+  let lease = new AbortController();
   const send = (offsets: readonly number[], partition = 1): Promise<number> => {
     const messages = offsets.map((offset) => ({ offset, id: `${offset}`, key: '', body: Buffer.from(`${offset}`) }));
     const storedThrough = async (body: Buffer | undefined) => Number(body ?? 0);
-    return link.send({ partition, generation: 'first', messages, storedThrough }, new AbortController().signal);
+    return link.send({ partition, generation: 'first', messages, storedThrough }, lease.signal);
   };
-  return { send, check: () => link.check() };
+  const regainLease = () => {
+    lease.abort();
+    lease = new AbortController();
+  };
+  return { send, regainLease, check: () => link.check() };
 }

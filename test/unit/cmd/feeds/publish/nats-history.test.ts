@@ -57,6 +57,21 @@ test('an empty stream is reported once under each lease', async () => {
   assert.deepEqual(reports, [1, 1]);
 });
 
+test('a first message that is stored after the lease has ended may follow another loss', async () => {
+  const { history, reports, find, regainLease } = historyOf({ isContinued: true });
+  await find(0);
+  regainLease();
+  history.stored(1);
+  assert.deepEqual(reports, [1, 1]);
+});
+
+test('a batch whose lease has ended leaves an empty stream for the successor to report', async () => {
+  const { history, reports } = historyOf({ isContinued: true });
+  const finding = history.found(0, AbortSignal.abort(), async () => 0);
+  await assert.rejects(finding, { name: 'AbortError' });
+  assert.deepEqual(reports, []);
+});
+
 test('a stream that a successor has filled since it was read is no loss', async () => {
   const { reports, find } = historyOf({ isContinued: true });
   await find(0, 5);
