@@ -57,13 +57,17 @@ function flawOf({ storage, retention, no_ack, persist_mode, subject_transform }:
   return no_ack === true ? 'no acknowledgements' : undefined;
 }
 
+/** For each partition, the last offset that the stream has stored. */
+type Offsets = Map<number, { readonly generation: string; readonly offset: number }>;
+
 /** What is known about the stream. It stays true for as long as the lease lasts and every write succeeds. */
 interface Position {
   /** After it, a successor can fill a new stream to the same sequence, which no condition would detect. */
   readonly lease: AbortSignal;
   sequence: number;
-  /** For each partition, the last offset that the stream has. */
-  readonly stored: Map<number, { readonly generation: string; readonly offset: number }>;
+  readonly stored: Offsets;
+  /** The offsets of earlier leases are lower bounds. A work queue may have deleted their messages. */
+  readonly earlier: Offsets;
 }
 
 interface Write {
@@ -141,13 +145,13 @@ export class StreamConnection implements BrokerConnection {
 
   async #attempt(batch: MessageBatch, lease: AbortSignal): Promise<number> {
     const { partition, generation, messages } = batch;
-    if (this.#position?.lease.aborted) this.#position = undefined;
-    // The sequence is read first, so that any later write by another instance fails the first condition.
-    const position = this.#position ?? { lease, sequence: await this.check(), stored: new Map() };
-    this.#position = undefined;
+    const position = await this.#takePosition(lease);
     await this.#history.found(position.sequence, lease, () => this.check());
-    if (position.stored.get(partition)?.generation !== generation)
-      position.stored.set(partition, { generation, offset: await this.#readStoredOffset(batch) });
+    if (position.stored.get(partition)?.generation !== generation) {
+      const earlier = position.earlier.get(partition);
+      const offset = Math.max(await this.#readStoredOffset(batch), earlier?.generation === generation ? earlier.offset : 0);
+      position.stored.set(partition, { generation, offset });
+    }
     const storedOffset = position.stored.get(partition)?.offset ?? 0;
     const known = messages.filter(({ offset }) => offset <= storedOffset).length;
     if (known > 0) {
@@ -159,6 +163,17 @@ export class StreamConnection implements BrokerConnection {
     position.stored.set(partition, { generation, offset: messages[count - 1]?.offset ?? storedOffset });
     if (!isRefused) this.#position = position;
     return count;
+  }
+
+  /** The caller puts the position back unless its attempt fails. */
+  async #takePosition(lease: AbortSignal): Promise<Position> {
+    const cached = this.#position;
+    this.#position = undefined;
+    if (cached?.lease.aborted === false) return cached;
+    // The sequence is read first, so that any later write by another instance fails the first condition.
+    const sequence = await this.check();
+    const earlier = new Map(cached?.sequence === sequence ? [...cached.earlier, ...cached.stored] : []);
+    return { lease, sequence, stored: new Map(), earlier };
   }
 
   /** Returns 0 unless the last message of the partition's subject belongs to the batch's generation. */

@@ -72,6 +72,22 @@ describe('the destination of a publisher on NATS', { skip: needs('NATS', 'Postgr
     assert.deepEqual(stored, [3, 4]);
   });
 
+  // An outage of the database ends the lease, and leaves the checkpoint behind the stream.
+  for (const consumed of [[1, 2], [2]])
+    test(`gets no event twice under a new lease if a work queue has deleted ${consumed.join(' and ')} of 2 events`, async (context) => {
+      const name = `drained${consumed.length}`;
+      await rig.broker.create(name, { retention: 'workqueue' });
+      const { send, regainLease } = linkTo(scopeOf(context), name, [new URL(rig.broker.url).host]);
+      await send([1, 2]);
+      for (const seq of consumed) await rig.broker.call(`STREAM.MSG.DELETE.${name}`, { seq });
+      regainLease();
+      await send([1], 2);
+      regainLease();
+      assert.equal(await send([1, 2]), 2);
+      const { state } = await rig.broker.call<{ state: { last_seq: number } }>(`STREAM.INFO.${name}`);
+      assert.equal(state.last_seq, 3);
+    });
+
   // The warning advises a replay, which would repeat every event.
   test('is not reported as changed after a mistyped one that received nothing', async (context) => {
     const shop = await shopOf(context, rig, { name: 'corrected', partitions: 1 });
