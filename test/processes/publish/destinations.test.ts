@@ -121,6 +121,22 @@ describe('the destination of a publisher on NATS', { skip: needs('NATS', 'Postgr
     await shop.start().logs(/"publisher-stream-truncated","sequence":1/);
   });
 
+  test('receives a replay in order if it is created again while the publisher is stopped', async (context) => {
+    const destination = await rig.broker.create('ordered');
+    const shop = await shopOf(context, rig, { name: 'ordered', destination, partitions: 1 });
+    const first = shop.start();
+    await shop.payments.pay(2);
+    await shop.catchesUp();
+    await first.stop();
+    await shop.payments.pay(1);
+    await rig.broker.call('STREAM.DELETE.ordered');
+    await rig.broker.create('ordered');
+    assert.equal((await shop.move('--offset 2')).code, 0);
+    shop.start();
+    await shop.catchesUp();
+    assert.deepEqual(offsetsOf(await destination.read()), [2, 3, 4]);
+  });
+
   test('is reported by a standby that started before the first event, even if no write is acknowledged', async (context) => {
     const shop = await shopOf(context, rig, { name: 'unacknowledged', partitions: 1 });
     const remove = () => rig.broker.call('STREAM.DELETE.unacknowledged');
