@@ -61,5 +61,13 @@ describe('a publisher to RabbitMQ', { skip: needs('RabbitMQ', 'PostgreSQL') }, (
     });
 
     testOutages(() => rig);
+
+    test('continues in a queue that was declared just before the node was killed', async (context) => {
+      const shop = await shopOf(context, rig, { name: 'young' });
+      await rig.broker.kill();
+      await rig.broker.restart();
+      shop.start();
+      await shop.checkComplete();
+    });
   });
 });

@@ -23,6 +23,12 @@ const NODE_NAME = 'test@localhost';
 const ERLANG_FLAGS = '-kernel inet_dist_use_interface {127,0,0,1} +sbwt none +sbwtdcpu none +sbwtdio none';
 /** How many messages the reader requests at once. */
 const READ_BATCH = 500;
+/**
+ * RabbitMQ writes the name of a new quorum queue to `names.dets` about a second after its declaration. If the node is
+ * killed before that, it loses the queue's messages, and the queue never confirms another. This flushes no messages.
+ */
+const SYNC_REGISTRIES = `[ok | _] = [ok = Call(dets, sync, [Table]) ||
+  Table <- Call(dets, all, []), filename:basename(Call(dets, info, [Table, filename])) == "names.dets"]`;
 
 export interface TestRabbitMq extends TestBroker {
   /** `settings` are arguments of the queue, such as `x-max-length`. */
@@ -81,12 +87,8 @@ export async function startRabbitMq(outer: CleanupScope, options: BrokerOptions 
     url,
     accessFlags,
     withChannel,
-    async setDiskAlarm(state) {
-      // This is the call of `rabbitmqctl set_disk_free_limit`, which takes much longer to start.
-      const call = `ok = rpc:call('${NODE_NAME}', rabbit_disk_monitor, set_disk_free_limit, [${state === 'raised' ? 1e18 : 1}]), halt().`;
-      const flags = ['-sname', 'control@localhost', '-dist_listen', 'false', '-noshell', ...ERLANG_FLAGS.split(' ')];
-      await promisify(execFile)('setpriv', ['--pdeathsig=KILL', 'erl', ...flags, '-eval', call], { env });
-    },
+    // This is the call of `rabbitmqctl set_disk_free_limit`.
+    setDiskAlarm: (state) => evaluate(`ok = Call(rabbit_disk_monitor, set_disk_free_limit, [${state === 'raised' ? 1e18 : 1}])`, env),
     destination,
     create: (name, settings) =>
       withChannel(async (channel) => {
@@ -95,11 +97,21 @@ export async function startRabbitMq(outer: CleanupScope, options: BrokerOptions 
         await channel.bindQueue(name, name, '#');
         return destination(name);
       }),
-    kill: () => server.kill(),
+    async kill() {
+      await evaluate(SYNC_REGISTRIES, env);
+      await server.kill();
+    },
     restart,
     freeze: () => server.signal('SIGSTOP'),
     thaw: () => server.signal('SIGCONT'),
   };
+}
+
+/** Evaluates Erlang, in which `Call(Module, Function, Arguments)` runs on the node. `rabbitmqctl` starts too slowly. */
+async function evaluate(expression: string, env: NodeJS.ProcessEnv): Promise<void> {
+  const program = `Call = fun(M, F, A) -> rpc:call('${NODE_NAME}', M, F, A) end, ${expression}, halt().`;
+  const flags = ['-sname', 'control@localhost', '-dist_listen', 'false', '-noshell', ...ERLANG_FLAGS.split(' ')];
+  await promisify(execFile)('setpriv', ['--pdeathsig=KILL', 'erl', ...flags, '-eval', program], { env });
 }
 
 /** Moves the messages that the queue has now to `messages`. */
