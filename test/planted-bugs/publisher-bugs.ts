@@ -1,4 +1,4 @@
-// Planted bugs of `ledgerline publish`, which its tests with real brokers must detect.
+// Planted bugs of `ledgerline publish`, which its tests must detect.
 import type { Bug } from './bug.ts';
 
 export const PUBLISHER_BUGS = {
@@ -15,6 +15,27 @@ export const PUBLISHER_BUGS = {
     find: "'Nats-Expected-Last-Msg-Id'",
     replace: "'Ignored'",
     publisher: { scenario: 'overtakenBatch', message: 'the broker lacks offsets of partition 1' },
+  },
+  'nats-offset-outlives-its-stream': {
+    story: 'A publisher skips events in a new stream, because an earlier stream of the same name had stored them.',
+    file: 'cmd/feeds/publish/nats-offsets.js',
+    find: 'entry.created === state.created && ',
+    replace: '',
+    unit: 'unit/cmd/feeds/publish/nats-offsets: an offset does not apply to a stream that was created again',
+  },
+  'nats-lost-offset-returns': {
+    story: 'A publisher skips events that the stream has lost, once other partitions have raised its sequence again.',
+    file: 'cmd/feeds/publish/nats-offsets.js',
+    find: 'this.#entries.delete(partition);',
+    replace: 'continue;',
+    unit: 'unit/cmd/feeds/publish/nats-offsets: a lost offset stays forgotten when other partitions raise the sequence',
+  },
+  'nats-repeated-sequence-unreported': {
+    story: 'A publisher does not report a stream that has lost its last message, and assigns that sequence again.',
+    file: 'cmd/feeds/publish/nats-history.js',
+    find: 'sequence <= this.#lastSequence',
+    replace: 'sequence < this.#lastSequence',
+    unit: 'unit/cmd/feeds/publish/nats-history: a sequence that is assigned twice is a loss',
   },
   'rabbitmq-ignores-a-return': {
     story: 'A publisher trusts the confirm of a message that RabbitMQ has returned as unroutable.',

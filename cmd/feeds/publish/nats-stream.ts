@@ -18,6 +18,7 @@ import {
 } from './broker.ts';
 import type { NatsTarget } from './broker-target.ts';
 import type { StreamHistory } from './nats-history.ts';
+import type { StoredOffsets, StreamState } from './nats-offsets.ts';
 
 /** The `err_code` values of the JetStream API. */
 const ERROR = { noMessage: 10037, tooLarge: 10054, noStream: 10059, otherStream: 10060, wrongLastId: 10070, wrongSequence: 10071 };
@@ -39,6 +40,7 @@ interface Reply {
   readonly error?: { readonly err_code: number; readonly description: string };
   readonly seq?: number;
   readonly duplicate?: boolean;
+  readonly created?: string;
   readonly state?: { readonly last_seq: number };
   readonly config?: StreamConfig;
   readonly cluster?: { readonly leader?: string };
@@ -57,17 +59,19 @@ function flawOf({ storage, retention, no_ack, persist_mode, subject_transform }:
   return no_ack === true ? 'no acknowledgements' : undefined;
 }
 
-/** For each partition, the last offset that the stream has stored. */
-type Offsets = Map<number, { readonly generation: string; readonly offset: number }>;
+/** What a publisher keeps from one connection to the next. */
+interface StreamMemory {
+  readonly history: StreamHistory;
+  readonly offsets: StoredOffsets;
+}
 
 /** What is known about the stream. It stays true for as long as the lease lasts and every write succeeds. */
-interface Position {
+interface Position extends StreamState {
   /** After it, a successor can fill a new stream to the same sequence, which no condition would detect. */
   readonly lease: AbortSignal;
   sequence: number;
-  readonly stored: Offsets;
-  /** The offsets of earlier leases are lower bounds. A work queue may have deleted their messages. */
-  readonly earlier: Offsets;
+  /** For each partition, the last offset that the stream has stored. */
+  readonly stored: Map<number, { readonly generation: string; readonly offset: number }>;
 }
 
 interface Write {
@@ -90,6 +94,7 @@ export class StreamConnection implements BrokerConnection {
   readonly #nats: NatsConnection;
   readonly #target: NatsTarget;
   readonly #history: StreamHistory;
+  readonly #offsets: StoredOffsets;
   #position: Position | undefined;
   /** The conditions cover the whole stream, so the batches of all partitions take turns. */
   #turn: Promise<unknown> = Promise.resolve();
@@ -99,10 +104,11 @@ export class StreamConnection implements BrokerConnection {
   #isWorkQueue = false;
   #isDiscarded = false;
 
-  constructor(nats: NatsConnection, target: NatsTarget, history: StreamHistory) {
+  constructor(nats: NatsConnection, target: NatsTarget, { history, offsets }: StreamMemory) {
     this.#nats = nats;
     this.#target = target;
     this.#history = history;
+    this.#offsets = offsets;
   }
 
   get isClosed(): boolean {
@@ -124,11 +130,10 @@ export class StreamConnection implements BrokerConnection {
     return sending;
   }
 
-  /** Resolves with the stream's last sequence. */
-  async check(): Promise<number> {
+  async check(): Promise<StreamState> {
     const { stream } = this.#target;
-    const { state, config, cluster, error } = await this.#request(`$JS.API.STREAM.INFO.${stream}`, '');
-    if (state === undefined || config === undefined) throw this.#refusal(error);
+    const { created, state, config, cluster, error } = await this.#request(`$JS.API.STREAM.INFO.${stream}`, '');
+    if (created === undefined || state === undefined || config === undefined) throw this.#refusal(error);
     const flaw = flawOf(config);
     if (flaw !== undefined)
       throw new BrokerError(
@@ -140,18 +145,19 @@ export class StreamConnection implements BrokerConnection {
     // A server without a quorum responds with the state of its own replica.
     if (this.#isReplicated && cluster?.leader === undefined)
       throw new BrokerError(`the stream ${stream} has no leader`, 'check that a majority of its servers run, and reach each other');
-    return state.last_seq;
+    return { created, sequence: state.last_seq };
   }
 
   async #attempt(batch: MessageBatch, lease: AbortSignal): Promise<number> {
     const { partition, generation, messages } = batch;
     const position = await this.#takePosition(lease);
-    await this.#history.found(position.sequence, lease, () => this.check());
-    if (position.stored.get(partition)?.generation !== generation) {
-      const earlier = position.earlier.get(partition);
-      const offset = Math.max(await this.#readStoredOffset(batch), earlier?.generation === generation ? earlier.offset : 0);
+    await this.#history.found(position.sequence, lease, async () => (await this.check()).sequence);
+    const record = (offset: number): void => {
       position.stored.set(partition, { generation, offset });
-    }
+      this.#offsets.set(batch, offset, position);
+    };
+    if (position.stored.get(partition)?.generation !== generation)
+      record(Math.max(await this.#readStoredOffset(batch), this.#offsets.get(batch, position)));
     const storedOffset = position.stored.get(partition)?.offset ?? 0;
     const known = messages.filter(({ offset }) => offset <= storedOffset).length;
     if (known > 0) {
@@ -160,7 +166,7 @@ export class StreamConnection implements BrokerConnection {
     }
     const { count, isRefused } = await this.#publish(batch, position.sequence);
     position.sequence += count;
-    position.stored.set(partition, { generation, offset: messages[count - 1]?.offset ?? storedOffset });
+    record(messages[count - 1]?.offset ?? storedOffset);
     if (!isRefused) this.#position = position;
     return count;
   }
@@ -171,9 +177,9 @@ export class StreamConnection implements BrokerConnection {
     this.#position = undefined;
     if (cached?.lease.aborted === false) return cached;
     // The sequence is read first, so that any later write by another instance fails the first condition.
-    const sequence = await this.check();
-    const earlier = new Map(cached?.sequence === sequence ? [...cached.earlier, ...cached.stored] : []);
-    return { lease, sequence, stored: new Map(), earlier };
+    const state = await this.check();
+    this.#offsets.forgetLost(state);
+    return { ...state, lease, stored: new Map() };
   }
 
   /** Returns 0 unless the last message of the partition's subject belongs to the batch's generation. */

@@ -5,6 +5,7 @@ import { connect, errors, jwtAuthenticator, type NodeConnectionOptions } from '@
 import { type Address, addressText, BrokerError, CONNECT_MS, type Connect, type ConnectionSettings, reasonOf } from './broker.ts';
 import type { NatsTarget } from './broker-target.ts';
 import type { StreamHistory } from './nats-history.ts';
+import { StoredOffsets } from './nats-offsets.ts';
 import { StreamConnection } from './nats-stream.ts';
 
 /** An idle connection is closed after three pings without a response. */
@@ -12,6 +13,7 @@ const PING_MS = 5_000;
 
 export function natsConnector(target: NatsTarget, history: StreamHistory): Connect {
   const silent = new Set<string>();
+  const memory = { history, offsets: new StoredOffsets() };
   return async (settings) => {
     const address = addressText(settings);
     // The client never closes a socket on which no greeting has arrived, so a silent server is polled without it.
@@ -25,7 +27,7 @@ export function natsConnector(target: NatsTarget, history: StreamHistory): Conne
       if (!(cause instanceof errors.AuthorizationError || cause instanceof errors.UserAuthenticationExpiredError)) throw cause;
       throw new BrokerError(`NATS refused the credentials: ${reasonOf(cause)}`, 'check --credentials-file');
     });
-    const stream = new StreamConnection(nats, target, history);
+    const stream = new StreamConnection(nats, target, memory);
     try {
       await stream.check();
     } catch (error) {

@@ -9,8 +9,7 @@ import { startNats, type TestNats } from '../../support/brokers/nats.ts';
 import { TestPostgres } from '../../support/postgres.ts';
 import { NEWER_NODE, needs } from '../../support/prerequisites.ts';
 import { Cleanups } from '../../support/processes.ts';
-import { linkTo } from './nats-link.ts';
-import { offsetsOf, type Rig, range, retries, scopeOf, shopOf, twoDatabases } from './publishers.ts';
+import { offsetsOf, type Rig, retries, shopOf, twoDatabases } from './publishers.ts';
 
 describe('the destination of a publisher on NATS', { skip: needs('NATS', 'PostgreSQL'), concurrency: 2 }, () => {
   const cleanups = new Cleanups();
@@ -43,50 +42,6 @@ describe('the destination of a publisher on NATS', { skip: needs('NATS', 'Postgr
     const { state } = await rig.broker.call<{ state: { last_seq: number } }>('STREAM.INFO.interest');
     assert.deepEqual([state.last_seq, (await shop.partitions())[0]?.checkpoint], [0, 0]);
   });
-
-  // Only the first message of such a batch used to count. A consumer deleted the others, so they were sent again.
-  test('gets no event twice if it is a work queue that fills within a batch', async (context) => {
-    const destination = await rig.broker.create('queue', { retention: 'workqueue', max_msgs: 6, discard: 'new' });
-    const { send } = linkTo(scopeOf(context), 'queue', [new URL(rig.broker.url).host]);
-    const offsets = range(1, 10);
-    const consumed: number[] = [];
-    for (let count = 0; count < offsets.length; ) {
-      count += await send(offsets.slice(count));
-      consumed.push(...(await destination.read()).map(({ body }) => Number(body)));
-      await rig.broker.call('STREAM.PURGE.queue');
-    }
-    assert.deepEqual(consumed, offsets);
-  });
-
-  test('gets no event twice if it was created again and refilled to the sequence that a standby remembers', async (context) => {
-    const link = () => linkTo(scopeOf(context), 'refilled', [new URL(rig.broker.url).host]);
-    const [first, successor] = [link(), link()];
-    await rig.broker.create('refilled');
-    await first.send([1, 2]);
-    await rig.broker.call('STREAM.DELETE.refilled');
-    const destination = await rig.broker.create('refilled');
-    await successor.send([3, 4]);
-    first.regainLease();
-    assert.equal(await first.send([3, 4]), 2);
-    const stored = (await destination.read()).map(({ body }) => Number(body));
-    assert.deepEqual(stored, [3, 4]);
-  });
-
-  // An outage of the database ends the lease, and leaves the checkpoint behind the stream.
-  for (const consumed of [[1, 2], [2]])
-    test(`gets no event twice under a new lease if a work queue has deleted ${consumed.join(' and ')} of 2 events`, async (context) => {
-      const name = `drained${consumed.length}`;
-      await rig.broker.create(name, { retention: 'workqueue' });
-      const { send, regainLease } = linkTo(scopeOf(context), name, [new URL(rig.broker.url).host]);
-      await send([1, 2]);
-      for (const seq of consumed) await rig.broker.call(`STREAM.MSG.DELETE.${name}`, { seq });
-      regainLease();
-      await send([1], 2);
-      regainLease();
-      assert.equal(await send([1, 2]), 2);
-      const { state } = await rig.broker.call<{ state: { last_seq: number } }>(`STREAM.INFO.${name}`);
-      assert.equal(state.last_seq, 3);
-    });
 
   // The warning advises a replay, which would repeat every event.
   test('is not reported as changed after a mistyped one that received nothing', async (context) => {

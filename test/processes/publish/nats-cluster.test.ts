@@ -115,7 +115,7 @@ describe('a publisher to a cluster of NATS', { skip: needs('NATS', 'PostgreSQL')
     const cluster = await startNatsCluster(scope);
     const destination = await cluster.create('backlog');
     const { send } = linkTo(scope, 'backlog', [(await cluster.rolesOf('backlog')).leader.address]);
-    const counts = await Promise.all(range(1, 64).map((partition) => send(range(1, 1_000), partition)));
+    const counts = await Promise.all(range(1, 64).map((partition) => send(range(1, 1_000), { partition })));
     assert.equal(
       await destination.count(),
       counts.reduce((sum, count) => sum + count),

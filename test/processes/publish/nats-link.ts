@@ -6,19 +6,20 @@ import { natsConnector } from '../../../cmd/feeds/publish/nats.ts';
 import { StreamHistory } from '../../../cmd/feeds/publish/nats-history.ts';
 import type { CleanupScope } from '../../support/processes.ts';
 
+const failOnLoss = (sequence: number): void => assert.fail(`the stream has lost the sequence ${sequence}`);
+
 /** The body of each message is its offset. */
-export function linkTo(scope: CleanupScope, stream: string, addresses: readonly string[]) {
+export function linkTo(scope: CleanupScope, stream: string, addresses: readonly string[], onTruncated = failOnLoss) {
   const target = parseTarget({ to: `nats://${addresses.join()}`, stream, subject: stream });
   assert.ok(target.broker === 'nats');
-  const onTruncated = (sequence: number) => assert.fail(`the stream has lost the sequence ${sequence}`);
   const connector = natsConnector(target, new StreamHistory({ isContinued: async () => false, onTruncated }));
   const link = new BrokerLink({ target, credentialsFile: undefined, caFile: undefined }, connector);
   scope.after(async () => link.close());
   let lease = new AbortController();
-  const send = (offsets: readonly number[], partition = 1): Promise<number> => {
+  const send = (offsets: readonly number[], { partition = 1, generation = 'first', failsToRead = false } = {}): Promise<number> => {
     const messages = offsets.map((offset) => ({ offset, id: `${offset}`, key: '', body: Buffer.from(`${offset}`) }));
-    const storedThrough = async (body: Buffer | undefined) => Number(body ?? 0);
-    return link.send({ partition, generation: 'first', messages, storedThrough }, lease.signal);
+    const storedThrough = async (body: Buffer | undefined) => (failsToRead ? assert.fail('the database is down') : Number(body ?? 0));
+    return link.send({ partition, generation, messages, storedThrough }, lease.signal);
   };
   const regainLease = () => {
     lease.abort();

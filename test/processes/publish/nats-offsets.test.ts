@@ -1,0 +1,154 @@
+// Which events a publisher skips when its checkpoint is behind a NATS stream, as it is after an outage of the database.
+import assert from 'node:assert/strict';
+import { after, before, describe, test } from 'node:test';
+import { setImmediate } from 'node:timers/promises';
+import { startNats, type TestNats } from '../../support/brokers/nats.ts';
+import { needs } from '../../support/prerequisites.ts';
+import { type CleanupScope, Cleanups } from '../../support/processes.ts';
+import { linkTo } from './nats-link.ts';
+import { range, scopeOf } from './publishers.ts';
+
+describe('a publisher whose checkpoint is behind a NATS stream', { skip: needs('NATS') }, () => {
+  const cleanups = new Cleanups();
+  let broker: TestNats;
+  let streamCount = 0;
+  before(async () => {
+    broker = await startNats(cleanups);
+  });
+  after(() => cleanups.run());
+
+  async function streamOf(context: CleanupScope, settings: object = { retention: 'workqueue' }) {
+    const name = `stream${++streamCount}`;
+    const destination = await broker.create(name, settings);
+    const read = async () => (await destination.read()).map(({ body }) => Number(body));
+    return {
+      name,
+      read,
+      link: (onTruncated?: (sequence: number) => void) => linkTo(scopeOf(context), name, [new URL(broker.url).host], onTruncated),
+      /** Returns the stored offsets and deletes them, as the consumer of a work queue does. */
+      async consume() {
+        const offsets = await read();
+        await broker.call(`STREAM.PURGE.${name}`);
+        return offsets;
+      },
+      async recreate() {
+        await broker.call(`STREAM.DELETE.${name}`);
+        await broker.create(name, settings);
+      },
+    };
+  }
+
+  type Link = ReturnType<typeof linkTo>;
+
+  /** Each makes the publisher read the stream again, which no longer shows offsets 1 and 2 of partition 1. */
+  const INTERRUPTIONS: Record<string, (link: Link, stream: string) => Promise<unknown>> = {
+    'under a new lease': async ({ regainLease }) => regainLease(),
+    'under a third lease': async ({ send, regainLease }) => {
+      regainLease();
+      await send([1], { partition: 2 });
+      regainLease();
+    },
+    'after a batch that waited for its turn while the lease ended': async ({ send, regainLease }) => {
+      // The read of an empty subject checks the lease.
+      const batches = [send([1], { partition: 2 }), send([1], { partition: 3, failsToRead: true })];
+      await setImmediate();
+      regainLease();
+      await Promise.allSettled(batches);
+    },
+    'after a failed read under a new lease': async ({ send, regainLease }) => {
+      regainLease();
+      await assert.rejects(send([1, 2], { failsToRead: true }), /the database is down/);
+    },
+    'after another writer has changed the sequence': async ({ regainLease }, stream) => {
+      regainLease();
+      await broker.append(`${stream}.other`);
+    },
+    'after a restart of the server': async ({ check, regainLease }) => {
+      regainLease();
+      await broker.kill();
+      await broker.restart();
+      // The first request may still find the old connection.
+      await check().catch(check);
+    },
+  };
+
+  for (const [when, interrupt] of Object.entries(INTERRUPTIONS))
+    test(`repeats nothing that a work queue has deleted, ${when}`, async (context) => {
+      const stream = await streamOf(context);
+      const link = stream.link();
+      await link.send([1, 2]);
+      await stream.consume();
+      await interrupt(link, stream.name);
+      await stream.consume();
+      assert.equal(await link.send([1, 2, 3]), 2);
+      assert.equal(await link.send([3]), 1);
+      assert.deepEqual(await stream.consume(), [3]);
+    });
+
+  test('repeats nothing if a work queue has deleted only its last message', async (context) => {
+    const stream = await streamOf(context);
+    const { send, regainLease } = stream.link();
+    await send([1, 2]);
+    await broker.call(`STREAM.MSG.DELETE.${stream.name}`, { seq: 2 });
+    regainLease();
+    assert.equal(await send([1, 2]), 2);
+    assert.deepEqual(await stream.read(), [1]);
+  });
+
+  test("repeats nothing of its predecessor's that it has seen in a work queue", async (context) => {
+    const stream = await streamOf(context);
+    const { send, regainLease } = stream.link();
+    await stream.link().send([1, 2]);
+    await send([1]);
+    await stream.consume();
+    regainLease();
+    assert.equal(await send([1, 2]), 2);
+    assert.deepEqual(await stream.read(), []);
+  });
+
+  // The stream cannot show how much of the batch it has stored, because a consumer deletes the messages.
+  test('repeats nothing if a work queue fills within a batch', async (context) => {
+    const stream = await streamOf(context, { retention: 'workqueue', max_msgs: 6, discard: 'new' });
+    const { send } = stream.link();
+    const offsets = range(1, 10);
+    const consumed: number[] = [];
+    for (let count = 0; count < offsets.length; ) {
+      count += await send(offsets.slice(count));
+      consumed.push(...(await stream.consume()));
+    }
+    assert.deepEqual(consumed, offsets);
+  });
+
+  test('repeats nothing if the stream was created again and refilled to the sequence that it remembers', async (context) => {
+    const stream = await streamOf(context, {});
+    const first = stream.link();
+    await first.send([1, 2]);
+    await stream.recreate();
+    await stream.link().send([3, 4]);
+    first.regainLease();
+    assert.equal(await first.send([3, 4]), 2);
+    assert.deepEqual(await stream.read(), [3, 4]);
+  });
+
+  for (const refilled of [[], [11, 12], [11, 12, 13]])
+    test(`skips nothing in a stream that was created again, and has ${refilled.length} other messages`, async (context) => {
+      const stream = await streamOf(context);
+      const { send, regainLease } = stream.link(() => {});
+      await send([1, 2]);
+      await stream.recreate();
+      if (refilled.length > 0) await stream.link().send(refilled, { partition: 2 });
+      regainLease();
+      await send([1, 2]);
+      assert.deepEqual(await stream.read(), [...refilled, 1, 2]);
+    });
+
+  test('skips nothing after a move', async (context) => {
+    const stream = await streamOf(context);
+    const { send, regainLease } = stream.link();
+    await send([1, 2]);
+    await stream.consume();
+    regainLease();
+    await send([1, 2], { generation: 'second' });
+    assert.deepEqual(await stream.read(), [1, 2]);
+  });
+});
