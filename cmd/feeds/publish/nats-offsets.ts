@@ -30,9 +30,13 @@ export class StoredOffsets {
     return entry?.generation === generation && isKept(entry, state) ? entry.offset : 0;
   }
 
-  /** Takes each state that is read, before the writes of other partitions raise the sequence and hide a loss. */
-  forgetLost(state: StreamState): void {
-    for (const [partition, entry] of this.#entries) if (!isKept(entry, state)) this.#entries.delete(partition);
+  /** Every read of the state goes through this, because later writes raise the sequence and hide a loss. */
+  async forgetLost(readState: () => Promise<StreamState>): Promise<StreamState> {
+    // The state may be older than an entry that is set during the read.
+    const earlier = new Set(this.#entries.values());
+    const state = await readState();
+    for (const [partition, entry] of this.#entries) if (earlier.has(entry) && !isKept(entry, state)) this.#entries.delete(partition);
+    return state;
   }
 }
 

@@ -44,7 +44,7 @@ interface Reply {
   readonly state?: { readonly last_seq: number };
   readonly config?: StreamConfig;
   readonly cluster?: { readonly leader?: string };
-  readonly message?: { readonly hdrs?: string; readonly data?: string };
+  readonly message?: { readonly seq: number; readonly hdrs?: string; readonly data?: string };
 }
 
 /** Another writer has changed the stream. */
@@ -130,7 +130,11 @@ export class StreamConnection implements BrokerConnection {
     return sending;
   }
 
-  async check(): Promise<StreamState> {
+  check(): Promise<StreamState> {
+    return this.#offsets.forgetLost(() => this.#readState());
+  }
+
+  async #readState(): Promise<StreamState> {
     const { stream } = this.#target;
     const { created, state, config, cluster, error } = await this.#request(`$JS.API.STREAM.INFO.${stream}`, '');
     if (created === undefined || state === undefined || config === undefined) throw this.#refusal(error);
@@ -152,12 +156,8 @@ export class StreamConnection implements BrokerConnection {
     const { partition, generation, messages } = batch;
     const position = await this.#takePosition(lease);
     await this.#history.found(position.sequence, lease, async () => (await this.check()).sequence);
-    const record = (offset: number): void => {
-      position.stored.set(partition, { generation, offset });
-      this.#offsets.set(batch, offset, position);
-    };
     if (position.stored.get(partition)?.generation !== generation)
-      record(Math.max(await this.#readStoredOffset(batch), this.#offsets.get(batch, position)));
+      position.stored.set(partition, { generation, offset: await this.#findStoredOffset(batch, position) });
     const storedOffset = position.stored.get(partition)?.offset ?? 0;
     const known = messages.filter(({ offset }) => offset <= storedOffset).length;
     if (known > 0) {
@@ -166,7 +166,9 @@ export class StreamConnection implements BrokerConnection {
     }
     const { count, isRefused } = await this.#publish(batch, position.sequence);
     position.sequence += count;
-    record(messages[count - 1]?.offset ?? storedOffset);
+    const offset = messages[count - 1]?.offset ?? storedOffset;
+    position.stored.set(partition, { generation, offset });
+    this.#offsets.set(batch, offset, position);
     if (!isRefused) this.#position = position;
     return count;
   }
@@ -177,20 +179,29 @@ export class StreamConnection implements BrokerConnection {
     this.#position = undefined;
     if (cached?.lease.aborted === false) return cached;
     // The sequence is read first, so that any later write by another instance fails the first condition.
-    const state = await this.check();
-    this.#offsets.forgetLost(state);
-    return { ...state, lease, stored: new Map() };
+    return { ...(await this.check()), lease, stored: new Map() };
   }
 
-  /** Returns 0 unless the last message of the partition's subject belongs to the batch's generation. */
-  async #readStoredOffset({ partition, generation, storedThrough }: MessageBatch): Promise<number> {
+  /** Only a work queue relies on the memory. Any other stream shows what it has, even after an undetected loss. */
+  async #findStoredOffset(batch: MessageBatch, state: StreamState): Promise<number> {
+    const last = await this.#readLast(batch);
+    // The read can wait for the database, while the next connection stores later offsets.
+    if (this.isClosed) throw new Error('the connection was closed');
+    const offset = Math.max(last.offset, this.#isWorkQueue ? this.#offsets.get(batch, state) : 0);
+    // Another instance may have stored the message since the state was read.
+    this.#offsets.set(batch, offset, { created: state.created, sequence: Math.max(state.sequence, last.sequence) });
+    return offset;
+  }
+
+  /** The last message of the partition's subject. Its offset is 0 unless it belongs to the batch's generation. */
+  async #readLast({ partition, generation, storedThrough }: MessageBatch): Promise<{ offset: number; sequence: number }> {
     const { stream, subject } = this.#target;
     const query = JSON.stringify({ last_by_subj: `${subject}.${partition}` });
     const { message, error } = await this.#request(`$JS.API.STREAM.MSG.GET.${stream}`, query);
     if (message === undefined && error?.err_code !== ERROR.noMessage) throw this.#refusal(error);
-    const { hdrs = '', data = '' } = message ?? {};
+    const { seq = 0, hdrs = '', data = '' } = message ?? {};
     const isOwn = Buffer.from(hdrs, 'base64').includes(`\r\nNats-Msg-Id: ${generation}.`);
-    return storedThrough(isOwn ? Buffer.from(data, 'base64') : undefined);
+    return { offset: await storedThrough(isOwn ? Buffer.from(data, 'base64') : undefined), sequence: seq };
   }
 
   async #publish({ partition, generation, messages }: MessageBatch, lastSequence: number): Promise<Published> {

@@ -6,6 +6,13 @@ import { natsConnector } from '../../../cmd/feeds/publish/nats.ts';
 import { StreamHistory } from '../../../cmd/feeds/publish/nats-history.ts';
 import type { CleanupScope } from '../../support/processes.ts';
 
+interface SendOptions {
+  readonly partition?: number;
+  readonly generation?: string;
+  /** Runs where a publisher checks its lease in the database, after it has read the stream. */
+  readonly database?: () => Promise<unknown>;
+}
+
 const failOnLoss = (sequence: number): void => assert.fail(`the stream has lost the sequence ${sequence}`);
 
 /** The body of each message is its offset. */
@@ -16,9 +23,12 @@ export function linkTo(scope: CleanupScope, stream: string, addresses: readonly 
   const link = new BrokerLink({ target, credentialsFile: undefined, caFile: undefined }, connector);
   scope.after(async () => link.close());
   let lease = new AbortController();
-  const send = (offsets: readonly number[], { partition = 1, generation = 'first', failsToRead = false } = {}): Promise<number> => {
+  const send = (offsets: readonly number[], { partition = 1, generation = 'first', database }: SendOptions = {}): Promise<number> => {
     const messages = offsets.map((offset) => ({ offset, id: `${offset}`, key: '', body: Buffer.from(`${offset}`) }));
-    const storedThrough = async (body: Buffer | undefined) => (failsToRead ? assert.fail('the database is down') : Number(body ?? 0));
+    const storedThrough = async (body: Buffer | undefined) => {
+      await database?.();
+      return Number(body ?? 0);
+    };
     return link.send({ partition, generation, messages, storedThrough }, lease.signal);
   };
   const regainLease = () => {

@@ -1,5 +1,6 @@
 // Which events a publisher skips when its checkpoint is behind a NATS stream, as it is after an outage of the database.
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
 import { after, before, describe, test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
 import { startNats, type TestNats } from '../../support/brokers/nats.ts';
@@ -7,6 +8,8 @@ import { needs } from '../../support/prerequisites.ts';
 import { type CleanupScope, Cleanups } from '../../support/processes.ts';
 import { linkTo } from './nats-link.ts';
 import { range, scopeOf } from './publishers.ts';
+
+const isDown = () => Promise.reject(new Error('the database is down'));
 
 describe('a publisher whose checkpoint is behind a NATS stream', { skip: needs('NATS') }, () => {
   const cleanups = new Cleanups();
@@ -50,14 +53,14 @@ describe('a publisher whose checkpoint is behind a NATS stream', { skip: needs('
     },
     'after a batch that waited for its turn while the lease ended': async ({ send, regainLease }) => {
       // The read of an empty subject checks the lease.
-      const batches = [send([1], { partition: 2 }), send([1], { partition: 3, failsToRead: true })];
+      const batches = [send([1], { partition: 2 }), send([1], { partition: 3, database: isDown })];
       await setImmediate();
       regainLease();
       await Promise.allSettled(batches);
     },
     'after a failed read under a new lease': async ({ send, regainLease }) => {
       regainLease();
-      await assert.rejects(send([1, 2], { failsToRead: true }), /the database is down/);
+      await assert.rejects(send([1, 2], { database: isDown }), /the database is down/);
     },
     'after another writer has changed the sequence': async ({ regainLease }, stream) => {
       regainLease();
@@ -106,6 +109,24 @@ describe('a publisher whose checkpoint is behind a NATS stream', { skip: needs('
     assert.deepEqual(await stream.read(), []);
   });
 
+  test('repeats nothing after a read that has outlasted its connection', async (context) => {
+    const stream = await streamOf(context);
+    const { send, regainLease } = stream.link();
+    const recovery = new AbortController();
+    const database = () => {
+      regainLease();
+      return once(recovery.signal, 'abort');
+    };
+    await assert.rejects(send([1, 2], { database }), /the publisher is stopping/);
+    await send([1, 2]);
+    await stream.consume();
+    recovery.abort();
+    await setImmediate();
+    regainLease();
+    assert.equal(await send([1, 2]), 2);
+    assert.deepEqual(await stream.read(), []);
+  });
+
   // The stream cannot show how much of the batch it has stored, because a consumer deletes the messages.
   test('repeats nothing if a work queue fills within a batch', async (context) => {
     const stream = await streamOf(context, { retention: 'workqueue', max_msgs: 6, discard: 'new' });
@@ -141,6 +162,35 @@ describe('a publisher whose checkpoint is behind a NATS stream', { skip: needs('
       await send([1, 2]);
       assert.deepEqual(await stream.read(), [...refilled, 1, 2]);
     });
+
+  // A restored stream keeps its creation time. Only a work queue needs the probe to show the lower sequence.
+  for (const retention of ['limits', 'workqueue'])
+    test(`skips nothing in a stream with ${retention} retention that was restored and refilled`, async (context) => {
+      const stream = await streamOf(context, { retention });
+      const { send, regainLease, check } = stream.link();
+      await send([1]);
+      const restore = await broker.snapshot(stream.name);
+      await send([2, 3]);
+      regainLease();
+      await restore();
+      if (retention === 'workqueue') await check();
+      await stream.link().send([11, 12, 13], { partition: 2 });
+      await send([2, 3, 4]);
+      assert.deepEqual(await stream.read(), [1, 11, 12, 13, 2, 3, 4]);
+    });
+
+  test("skips none of a rival's events that a restore has removed from a work queue", async (context) => {
+    const stream = await streamOf(context);
+    const { send, regainLease } = stream.link();
+    await send([11], { partition: 2 });
+    const restore = await broker.snapshot(stream.name);
+    await stream.link().send([1, 2]);
+    assert.equal(await send([1, 2]), 2);
+    regainLease();
+    await restore();
+    await send([1, 2, 3]);
+    assert.deepEqual(await stream.read(), [11, 1, 2, 3]);
+  });
 
   test('skips nothing after a move', async (context) => {
     const stream = await streamOf(context);

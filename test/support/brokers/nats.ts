@@ -28,6 +28,8 @@ export interface TestNats extends TestBroker {
   create(name: string, settings?: object): Promise<TestDestination>;
   /** Stores an empty message, as another writer would. */
   append(subject: string): Promise<unknown>;
+  /** Takes a snapshot of a stream. The result replaces the stream with it. */
+  snapshot(name: string): Promise<() => Promise<void>>;
   /** Calls `$JS.API.OPERATION`, such as `STREAM.PURGE.LEDGER`. Throws if the response is an error. */
   call<Response>(operation: string, request?: object): Promise<Response>;
 }
@@ -92,6 +94,22 @@ export async function startNats(outer: CleanupScope, options: NatsOptions = {}):
     async create(name, settings) {
       await call(`STREAM.CREATE.${name}`, { name, subjects: [`${name}.>`], storage: 'file', ...settings });
       return destination(name);
+    },
+    async snapshot(name) {
+      const inbox = connection.subscribe(`snapshots.${name}`);
+      const { config, state } = await call<Record<string, object>>(`STREAM.SNAPSHOT.${name}`, { deliver_subject: inbox.getSubject() });
+      // An empty chunk is the last, in both directions.
+      const chunks: Buffer[] = [];
+      for await (const message of inbox) {
+        chunks.push(Buffer.from(message.data));
+        if (message.data.length === 0) break;
+        message.respond();
+      }
+      return async () => {
+        await call(`STREAM.DELETE.${name}`);
+        const { deliver_subject } = await call<{ deliver_subject: string }>(`STREAM.RESTORE.${name}`, { config, state });
+        for (const chunk of chunks) await connection.request(deliver_subject, chunk, { timeout: REQUEST_MS });
+      };
     },
     kill: () => server.kill(),
     restart,

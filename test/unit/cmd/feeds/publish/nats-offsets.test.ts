@@ -12,10 +12,10 @@ function offsetsAt(sequence: number): StoredOffsets {
   return offsets;
 }
 
-test('an offset is kept while the sequence does not decrease', () => {
+test('an offset is kept while the sequence does not decrease', async () => {
   const offsets = offsetsAt(7);
   for (const state of [stateAt(7), stateAt(9)]) {
-    offsets.forgetLost(state);
+    await offsets.forgetLost(async () => state);
     assert.equal(offsets.get(SOURCE, state), 42);
   }
 });
@@ -29,8 +29,17 @@ test('an offset does not apply to a stream that was created again', () => {
   assert.equal(offsetsAt(7).get(SOURCE, stateAt(7, '2027-01-02T00:00:00Z')), 0);
 });
 
-test('a lost offset stays forgotten when other partitions raise the sequence', () => {
+test('a lost offset stays forgotten when other partitions raise the sequence', async () => {
   const offsets = offsetsAt(7);
-  offsets.forgetLost(stateAt(6));
+  await offsets.forgetLost(async () => stateAt(6));
   assert.equal(offsets.get(SOURCE, stateAt(9)), 0);
+});
+
+test('an offset that is stored during a read outlasts the older state', async () => {
+  const offsets = offsetsAt(7);
+  await offsets.forgetLost(async () => {
+    offsets.set(SOURCE, 43, stateAt(8));
+    return stateAt(7);
+  });
+  assert.equal(offsets.get(SOURCE, stateAt(8)), 43);
 });
