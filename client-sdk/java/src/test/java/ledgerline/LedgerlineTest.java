@@ -69,8 +69,12 @@ class LedgerlineTest {
 
   @AfterAll
   static void stop() {
+    // Surefire also starts children: it runs `ps` every second.
+    var ledgers = ProcessHandle.current().children()
+        .filter(child -> child.info().commandLine().orElse("").contains(" dev --memory "))
+        .toList();
     test.close();
-    assertEquals(0, ProcessHandle.current().children().count());
+    assertEquals(List.of(false), ledgers.stream().map(ProcessHandle::isAlive).toList());
   }
 
   @Test
