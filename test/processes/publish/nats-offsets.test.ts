@@ -96,6 +96,12 @@ describe('a publisher whose checkpoint is behind a NATS stream', { skip: needs('
     regainLease();
     assert.equal(await send([1, 2]), 2);
     assert.deepEqual(await stream.read(), [1]);
+    regainLease();
+    await send([1], { partition: 2 });
+    regainLease();
+    assert.equal(await send([1, 2]), 2);
+    const { state } = await broker.call<{ state: { last_seq: number } }>(`STREAM.INFO.${stream.name}`);
+    assert.equal(state.last_seq, 3);
   });
 
   test("repeats nothing of its predecessor's that it has seen in a work queue", async (context) => {
