@@ -87,4 +87,18 @@ export const ARCHIVER_BUGS = {
     replace: 'true ?',
     unit: `${KNOWN}: an archive that is missing at the start is reported, not created again, and continues when it is back`,
   },
+  'idle-partition-gets-no-chunk': {
+    story: 'Verification reports the archive of a partition without transactions as lost.',
+    file: 'log/archive/write/partition-archiver.js',
+    find: 'Math.min(appliedIndex, 1)',
+    replace: '0',
+    unit: 'unit/log/archive/write/archive-start: a partition without transactions gets a first chunk, so that verification does not report it as lost',
+  },
+  'original-of-a-copy-is-linked': {
+    story: 'A cluster that is restored from a copy names the original as its own earlier archive, permanently.',
+    file: 'cmd/server/archive/archive-connections.js',
+    find: '!isOfAncestor[at]',
+    replace: 'true',
+    unit: 'unit/log/archive/earlier-archives: a listed archive is linked even if it is unreadable, unless the source is its copy',
+  },
 } as const satisfies Readonly<Record<string, Bug>>;

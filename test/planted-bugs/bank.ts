@@ -23,6 +23,7 @@ import { GROUP_BUGS } from './group-bugs.ts';
 import { KEY_INDEX_BUGS } from './key-index-bugs.ts';
 import { KEY_TRANSFER_BUGS } from './key-transfer-bugs.ts';
 import { LOG_BUGS } from './log-bugs.ts';
+import { LOOPBACK_BUGS } from './loopback-bugs.ts';
 import { LOSE_SITE_BUGS } from './lose-site-bugs.ts';
 import { LOST_ENTRY_BUGS } from './lost-entry-bugs.ts';
 import { NODE_BUGS } from './node-bugs.ts';
@@ -50,6 +51,7 @@ import { SDK_BUGS } from './sdk-bugs.ts';
 import { SITE_LOSS_BUGS } from './site-loss-bugs.ts';
 import { SLOW_DISK_BUGS } from './slow-disk-bugs.ts';
 import { SUCCESSOR_BUGS } from './successor-bugs.ts';
+import { TABLE_BUGS } from './table-bugs.ts';
 
 export type Catcher = 'simulator' | 'unit' | 'crashStates' | 'exhaustive' | 'model' | 'plays' | 'chaos' | 'siteLoss' | 'publisher';
 
@@ -103,6 +105,8 @@ export const BANK: readonly PlantedBug[] = [
   PUBLISHER_BUGS,
   BROKER_LINK_BUGS,
   REWIND_EVENT_BUGS,
+  LOOPBACK_BUGS,
+  TABLE_BUGS,
 ].flatMap((bugs) => Object.entries<Bug>(bugs).map(([name, bug]) => ({ name, ...bug })));
 
 /** Adds these traits to the needs of each bug. */
