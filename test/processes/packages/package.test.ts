@@ -2,13 +2,11 @@
 // programs against it, isolated from this repository. `make package-test` also installs from git, which adds a full
 // build.
 import assert from 'node:assert/strict';
-import { execFile, execFileSync, spawn } from 'node:child_process';
-import { once } from 'node:events';
+import { execFile, execFileSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { open } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { after, before, test } from 'node:test';
-import { inspect, promisify } from 'node:util';
+import { promisify } from 'node:util';
 import { Ledgerline } from '@ledgerline/client';
 import { BasicTracerProvider } from '@opentelemetry/sdk-trace-base';
 import { parse, stringify } from 'yaml';
@@ -20,10 +18,11 @@ import { OperatorShell } from '../../support/operator-shell.ts';
 import { Page } from '../../support/page.ts';
 import { deadLinks } from '../../support/page-links.ts';
 import { needs } from '../../support/prerequisites.ts';
-import { Cleanups, firstLine, temporaryDirectory, until } from '../../support/processes.ts';
+import { Cleanups, temporaryDirectory, until } from '../../support/processes.ts';
 import { sized } from '../../support/property-runs.ts';
 import { TestS3 } from '../../support/s3.ts';
 import { TestMachine } from '../../support/site.ts';
+import { WatchedProcess } from '../../support/watched-process.ts';
 
 const ROOT = process.cwd();
 const MANIFEST = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8')) as { dependencies: object };
@@ -185,7 +184,7 @@ async function outputOf(cwd: string, file: string, env: NodeJS.ProcessEnv = {}):
 }
 
 /** Starts the node of a bundle as its unit does, on one loopback address. `make systemd-test` runs install.sh. */
-function startUnit(host: string): void {
+function startUnit(host: string): WatchedProcess {
   const etc = join(scratch, 'site', host, 'etc');
   const [, words = ''] = /^ExecStart=ledgerline (.*)$/m.exec(readFileSync(join(etc, 'systemd/system/ledgerline.service'), 'utf8')) ?? [];
   const env = {
@@ -195,12 +194,8 @@ function startUnit(host: string): void {
     LEDGERLINE_LISTEN_PEER: `${host}:7501`,
     LEDGERLINE_METRICS_LISTEN: `${host}:7601`,
   };
-  const child = spawn(join(scratch, 'global/bin/ledgerline'), words.replace('/etc', etc).split(' '), { env, stdio: 'ignore' });
-  const ended = new Promise((resume) => child.once('close', resume));
-  units.after(async () => {
-    child.kill('SIGTERM');
-    await ended;
-  });
+  const args = words.replace('/etc', etc).split(' ');
+  return new WatchedProcess(units, [join(scratch, 'global/bin/ledgerline'), ...args], { env, stopSignal: 'SIGTERM' });
 }
 
 /** Follows docs/operating/first-install.md on three simulated machines, which share one installation of the package. */
@@ -208,13 +203,14 @@ async function installByPage(): Promise<void> {
   const path = 'docs/operating/first-install.md';
   // `make systemd-test` runs the rest.
   const page = new Page(path, { before: '## Replace the archive key' });
+  const nodes: WatchedProcess[] = [];
   const shell = await OperatorShell.open(cleanups, {
     url: '',
     cwd: scratch,
     env: { ...NPM_ENVIRONMENT, npm_config_prefix: join(scratch, 'global') },
     programs: { ledgerline: `exec '${join(scratch, 'global/bin/ledgerline')}' "$@"`, scp: 'test -f "$2/install.sh"' },
     stubbed: ['ssh'],
-    onStubCall: async ({ words: [, host = ''] }) => startUnit(host),
+    onStubCall: async ({ words: [, host = ''] }) => void nodes.push(startUnit(host)),
   });
   await shell.run(page.next(`sudo npm install --global ./${basename(tarball('ledgerline-0'))}`));
   // The ports are fixed, so each run has its own addresses. Only Linux has more than one on loopback.
@@ -225,7 +221,9 @@ async function installByPage(): Promise<void> {
   await shell.run(page.next('ledgerline deploy init'));
   await shell.run(page.next('for host'), { values: { 'n1 n2 n3': hosts.join(' ') } });
   const environment = page.next('. site/operator.env');
-  await shell.repeat(`${environment}; ${page.next('ledgerline status --check')}`);
+  await shell.repeat(`${environment}; ${page.next('ledgerline status --check')}`).catch((error: unknown) => {
+    assert.fail([error, ...nodes.map((node) => node.report())].join('\n'));
+  });
   for (const command of ['grants set', 'accounts open', 'accounts open', 'transfer', 'gateway token create'])
     await shell.run(`${environment}; ${page.next(`ledgerline ${command}`)}`);
   page.end();
@@ -249,13 +247,8 @@ async function installByPage(): Promise<void> {
 /** Starts the dev cluster of docs/first-service.md from the same package. */
 async function startDev(command = join(scratch, 'global/bin/ledgerline')): Promise<string> {
   const args = ['dev', '--nodes', '1', '--base-port', '0', '-o', 'json'];
-  const child = spawn(command, args, { cwd: scratch, stdio: ['ignore', 'pipe', 'ignore'] });
-  const ended = once(child, 'exit');
-  cleanups.after(async () => {
-    child.kill('SIGTERM');
-    await ended;
-  });
-  return (JSON.parse(await firstLine(child)) as { url: string }).url;
+  const dev = new WatchedProcess(cleanups, [command, ...args], { cwd: scratch, stopSignal: 'SIGTERM' });
+  return dev.waitFor((out) => (JSON.parse(out.slice(0, out.indexOf('\n') + 1)) as { url: string }).url);
 }
 
 /** Runs the program of docs/first-service.md, and checks the documented calls and their responses. */
@@ -277,9 +270,8 @@ async function followServiceStep(url: string): Promise<void> {
   const [, program = ''] = /^\$ node (build\S+)/m.exec(TUTORIAL) ?? [];
   const [port] = await freePorts(1);
   const env = { ...process.env, LEDGERLINE_URL: url, PORT: String(port) };
-  const child = spawn(process.execPath, [program], { cwd: clone, env, stdio: ['ignore', 'pipe', 'inherit'] });
-  cleanups.after(async () => void child.kill('SIGKILL'));
-  assert.match(await firstLine(child), /^listening/);
+  const service = new WatchedProcess(cleanups, [process.execPath, program], { cwd: clone, env, stopSignal: 'SIGKILL' });
+  await service.waitFor((out) => assert.match(out, /^listening/));
   const calls = [...TUTORIAL.matchAll(/^\$ curl 127\.0\.0\.1:8080(\S+)(?: -H 'Idempotency-Key: (\S+)' -d '(.*)')?\n(.*)$/gm)];
   assert.equal(calls.length, TUTORIAL.split('$ curl').length - 1);
   for (const [line, path = '', key = '', body, answer] of calls) {
@@ -302,27 +294,8 @@ async function startNode(name: string, settings: object, variables: NodeJS.Proce
   const command = join(scratch, 'global/bin/ledgerline');
   const options = { cwd: scratch, env: { ...process.env, ...variables, LEDGERLINE_URL: `ledgerline://${client}` } };
   const run = async (line: string) => (await execute(command, line.split(' '), { ...options, encoding: 'latin1' })).stdout;
-  const start = async (line: string, probe: () => Promise<unknown>): Promise<void> => {
-    const args = line.split(' ');
-    const path = join(scratch, `${name}-${args[0]}.log`);
-    await using log = await open(path, 'w');
-    const child = spawn(command, args, { ...options, stdio: ['ignore', log.fd, log.fd] });
-    const ended = once(child, 'exit');
-    units.after(async () => {
-      child.kill('SIGKILL');
-      await ended;
-    });
-    let refusal: unknown;
-    await until(`\`${line}\` responds`, async () => {
-      const exit = child.exitCode ?? child.signalCode;
-      assert.equal(exit, null, `\`${line}\` exited with ${exit}`);
-      refusal = await probe().then(
-        () => undefined,
-        (error: unknown) => error,
-      );
-      return refusal === undefined;
-    }).catch((error: unknown) => assert.fail(`${error}\nLast probe: ${inspect(refusal)}\nOutput: ${readFileSync(path, 'utf8')}`));
-  };
+  const start = (line: string, probe: () => Promise<unknown>) =>
+    new WatchedProcess(units, [command, ...line.split(' ')], { ...options, stopSignal: 'SIGKILL' }).waitFor(probe);
   const cluster = { initialMembers: [{ id: 'n1', peer, client }] };
   const config = { node: { id: 'n1', data: join(scratch, name) }, listen: { client, peer }, cluster, ...settings };
   writeFileSync(join(scratch, `${name}.yaml`), stringify(config));
