@@ -189,6 +189,13 @@ export const SDK_BUGS = {
     replace: 'unused:${id}',
     unit: 'unit/client-sdk/recipes-limits.slow: a hold counts in full, and its unused part is restored once',
   },
+  'limit-restored-beyond-its-count': {
+    story: 'The refund of a hold that was increased erases the count of other payments.',
+    file: 'client-sdk/examples/recipes/spending-limits.js',
+    find: ' && isCounted',
+    replace: '',
+    unit: 'unit/client-sdk/recipes-limits.slow: the refund of a hold that was raised beyond its count restores nothing',
+  },
   'escrow-is-not-held': {
     story: "The escrow recipe holds only a part of an order's money, so any transfer can take the rest.",
     file: 'client-sdk/examples/recipes/escrow.js',

@@ -8,6 +8,7 @@ type Payout = Attempt & { readonly seller: string; readonly amount: bigint };
 
 /** Rejects with DECLINED if the buyer has insufficient funds. */
 export async function fundOrder(ledger: Ledgerline, { id, order, buyer, amount }: Funding, prefix = '') {
+  if (amount <= 0n) throw new Error('the amount must be positive, because an order is funded only once');
   const [hold, wallet] = [`${prefix}escrow:${order}`, `wallets:${buyer}`];
   try {
     // The empty hold comes first, so that a funded order is recognized even if the buyer cannot pay it again.

@@ -7,6 +7,8 @@ const STEP = 10n ** 18n;
 const DAY_MS = 24 * 3_600_000;
 /** The ledger accepts an `effectiveAt` that is at most this far ahead of its clock. */
 const FUTURE_DATE_MS_MAX = 60_000;
+/** A key has at most 64 bytes, of which the steps of this recipe add up to 16. */
+const ID_BYTES_MAX = 48;
 const PERIODS = ['day', 'month'] as const;
 
 type Period = (typeof PERIODS)[number];
@@ -46,6 +48,9 @@ export async function openMeters(accounts: Accounts, limits: readonly Limit[]) {
  */
 export async function payMetered(ledger: Ledgerline, request: Payment, prefix = '') {
   const { id, from, to, amount, at, limits, holdUntil } = request;
+  if (Buffer.byteLength(prefix + id) > ID_BYTES_MAX)
+    throw new Error(`prefix and id can have at most ${ID_BYTES_MAX} bytes`);
+  if (new Set(limits.map(meterOf)).size < limits.length) throw new Error('pass one limit for each owner and period');
   const key = `${prefix}metered:${id}`;
   await startPeriods(ledger.accounts(), request, prefix);
   const payment = ledger.begin({ type: 'metered.v1', key, commitBefore: endOf('day', at) });
@@ -112,7 +117,9 @@ export async function refundMetered(accounts: Accounts, { id, payment, amount }:
   // Only the first leg is money. Reversing the others would credit the meters in whichever period is current.
   const amounts = legs.map((_, index) => (index === 0 ? amount : 0n));
   const result = await resultOf(accounts.reverse({ key, of, amounts }));
-  if (result === 'ok')
+  // An increase of a hold is not counted, so restoring it would erase the count of other payments.
+  const isCounted = original.holds.every((hold) => (legs[0]?.amount ?? 0n) <= hold.amount);
+  if (result === 'ok' && isCounted)
     await restoreLimits(accounts, original, { key: `${prefix}refunded:${id}`, amount }).catch(askForRetry);
   return result;
 }

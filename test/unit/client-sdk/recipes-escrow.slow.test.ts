@@ -104,3 +104,20 @@ test('a hold that expires leaves money without an order, as the page warns', asy
   await assert.rejects(refund('r1'), { reason: 'HOLD_EXPIRED' });
   assert.equal((await accounts.get('escrow'))?.available, 50_00n);
 });
+
+// Regression test: an empty funding used up the order, so its real funding returned `already funded`.
+test('an order cannot be funded with nothing', async (context) => {
+  const { ledger, refund } = await start(context);
+  await refund('r1');
+  await assert.rejects(fundOrder(ledger, { ...FUNDING, id: 'empty', order: 'o3', amount: 0n }), /positive/);
+  assert.equal(await fundOrder(ledger, { ...FUNDING, id: 'real', order: 'o3' }), 'funded');
+});
+
+test('a reversed refund leaves money without an order, and a closed wallet gets no refund, as the page warns', async (context) => {
+  const { accounts, refund } = await start(context);
+  await refund('r1', { amount: 5_00n });
+  await accounts.reverse({ key: 'reversal', of: 'escrow-refund:r1' });
+  assert.equal((await accounts.get('escrow'))?.available, 5_00n);
+  await accounts.update({ key: 'close', id: 'wallets:alice', status: 'closed' });
+  await assert.rejects(refund('r2'), { reason: 'ACCOUNT_CLOSED' });
+});

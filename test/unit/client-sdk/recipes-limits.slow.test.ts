@@ -216,3 +216,56 @@ test('a plain reversal of an old payment makes room in the current period, as th
   await accounts.reverse({ key: 'plain', of: 'metered:p1' });
   await assertLeft(6_00n);
 });
+
+// Regression test: the refund also erased the count of the other payment.
+test('the refund of a hold that was raised beyond its count restores nothing', async (context) => {
+  const { accounts, now, pay, assertLeft } = await start(context);
+  await pay('other', 8_00n);
+  await pay('h1', 1_00n, { holdUntil: now(DAY_MS) });
+  await accounts.adjust({ key: 'raise', hold: 'metered:h1', by: 7_00n });
+  assert.equal(await captureMetered(accounts, { id: 'c1', payment: 'h1', amount: 8_00n }), 'ok');
+  assert.equal(await refundMetered(accounts, { id: 'r1', payment: 'h1', amount: 8_00n }), 'ok');
+  await assertLeft(1_00n);
+});
+
+// Regression test: such an id paid, and then the keys of its later steps were too long.
+test('a payment is refused if its id is too long for the later steps, or if it names a meter twice', async (context) => {
+  const { accounts, clock, now, pay, assertLeft, received } = await start(context, [DAILY, MONTHLY]);
+  const id = 'é'.repeat(24);
+  await assert.rejects(pay(`${id}x`, 1_00n), /at most 48 bytes/);
+  await assert.rejects(pay('twice', 1_00n, { limits: [DAILY, { ...DAILY, amount: 5_00n }] }), /one limit for each/);
+  const holdUntil = now(9 * DAY_MS);
+  assert.equal(await pay(id, 6_00n, { holdUntil }), 'ok');
+  await clock.advance(DAY_MS);
+  assert.equal(await pay(id, 6_00n, { holdUntil }), 'ok');
+  assert.equal(await captureMetered(accounts, { id, payment: id, amount: 3_00n }), 'ok');
+  assert.equal(await refundMetered(accounts, { id, payment: id, amount: 1_00n }), 'ok');
+  assert.equal(await received(), 2_00n);
+  await assertLeft(13_00n, { limits: [MONTHLY] });
+});
+
+test('a reinstated refund is not counted again, as the page warns', async (context) => {
+  const { accounts, pay, assertLeft } = await start(context);
+  await pay('p1', 6_00n);
+  await refundMetered(accounts, { id: 'r1', payment: 'p1', amount: 6_00n });
+  await accounts.reverse({ key: 'failed refund', of: 'metered-refund:r1', reinstate: true });
+  await assertLeft(10_00n);
+});
+
+test('a payment that is resubmitted on the next day with its value date stays in its own period', async (context) => {
+  const { testing, accounts, clock, now, pay, assertLeft, received } = await start(context);
+  await pay('kept', 1_00n);
+  const [at, before] = [now(), (await accounts.get('meters:alice:day'))?.balance ?? assert.fail()];
+  await clock.advance(DAY_MS);
+  await assert.rejects(pay('lost', 9_00n, { at }), { code: 'TOO_LATE' });
+  await testing.ledger
+    .begin({ type: 'metered.v1', key: 'metered:lost', effectiveAt: at })
+    .transfer({ from: 'alice', to: 'shop', amount: 9_00n })
+    .transfer({ from: 'meters:alice:day', to: 'meters', amount: 9_00n })
+    .require({ account: 'meters:alice:day', balance: { gte: before - 9_00n, lte: before + 1_00n } })
+    .commit();
+  assert.deepEqual([await pay('lost', 9_00n), await received()], ['ok', 10_00n]);
+  await assertLeft(10_00n);
+  assert.equal(await refundMetered(accounts, { id: 'r1', payment: 'lost', amount: 9_00n }), 'ok');
+  await assertLeft(0n);
+});
