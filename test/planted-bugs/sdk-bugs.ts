@@ -153,7 +153,7 @@ export const SDK_BUGS = {
   'limit-trusts-a-slow-clock': {
     story: 'The recipe for limits lets a caller with a slow clock spend what an earlier day has left.',
     file: 'client-sdk/examples/recipes/spending-limits.js',
-    find: ", commitBefore: endOf('day', at)",
+    find: ", commitBefore: endOf('day', dayOf(at))",
     replace: '',
     unit: 'unit/client-sdk/recipes-limits.slow: a slow clock cannot spend the limit of an earlier day',
   },
@@ -176,8 +176,8 @@ export const SDK_BUGS = {
   'limit-restored-in-a-later-period': {
     story: "A refund of yesterday's payment raises today's limit.",
     file: 'client-sdk/examples/recipes/spending-limits.js',
-    find: 'legs, commitBefore }',
-    replace: 'legs }',
+    find: 'amounts, commitBefore }',
+    replace: 'amounts }',
     unit: 'unit/client-sdk/recipes-limits.slow: a refund or a capture on the next day restores only the periods that have not ended',
   },
   'limit-restored-by-each-capture': {
@@ -190,10 +190,12 @@ export const SDK_BUGS = {
     unit: 'unit/client-sdk/recipes-limits.slow: a hold counts in full, and its unused part is restored once',
   },
   'limit-restored-beyond-its-count': {
-    story: 'The refund of a hold that was increased erases the count of other payments.',
+    story: 'A transfer restores the limit, so the refund of a hold that was increased erases the count of other payments.',
     file: 'client-sdk/examples/recipes/spending-limits.js',
-    find: ' && isCounted',
-    replace: '',
+    // biome-ignore lint/suspicious/noTemplateCurlyInString: the text of a template
+    find: 'reverse({ key: `${key}:${period}`, of: original.key, amounts,',
+    // biome-ignore lint/suspicious/noTemplateCurlyInString: the text of a template
+    replace: "transfer({ key: `${key}:${period}`, from: 'meters', to: meter, amount,",
     unit: 'unit/client-sdk/recipes-limits.slow: the refund of a hold that was raised beyond its count restores nothing',
   },
   'escrow-is-not-held': {

@@ -32,8 +32,8 @@ const dayOf = (at: Date) => Math.floor(at.getTime() / DAY_MS);
 const monthOf = (at: Date) => at.getUTCFullYear() * 12 + at.getUTCMonth();
 const startOf = ({ period }: Limit, at: Date) => -BigInt(period === 'day' ? dayOf(at) : monthOf(at)) * STEP;
 
-function endOf(period: Period, at: Date) {
-  return new Date(period === 'day' ? (dayOf(at) + 1) * DAY_MS : Date.UTC(at.getUTCFullYear(), at.getUTCMonth() + 1));
+function endOf(period: Period, number: number) {
+  return new Date(period === 'day' ? (number + 1) * DAY_MS : Date.UTC(Math.floor(number / 12), (number % 12) + 1));
 }
 
 /** Needs the role admin. Meters have their own asset, so that no total of money includes them. */
@@ -53,7 +53,7 @@ export async function payMetered(ledger: Ledgerline, request: Payment, prefix = 
   if (new Set(limits.map(meterOf)).size < limits.length) throw new Error('pass one limit for each owner and period');
   const key = `${prefix}metered:${id}`;
   await startPeriods(ledger.accounts(), request, prefix);
-  const payment = ledger.begin({ type: 'metered.v1', key, commitBefore: endOf('day', at) });
+  const payment = ledger.begin({ type: 'metered.v1', key, commitBefore: endOf('day', dayOf(at)) });
   if (holdUntil === undefined) payment.transfer({ from, to, amount });
   else payment.hold({ id: key, from, to, amount, expiresAt: holdUntil });
   for (const limit of limits) {
@@ -117,9 +117,7 @@ export async function refundMetered(accounts: Accounts, { id, payment, amount }:
   // Only the first leg is money. Reversing the others would credit the meters in whichever period is current.
   const amounts = legs.map((_, index) => (index === 0 ? amount : 0n));
   const result = await resultOf(accounts.reverse({ key, of, amounts }));
-  // An increase of a hold is not counted, so restoring it would erase the count of other payments.
-  const isCounted = original.holds.every((hold) => (legs[0]?.amount ?? 0n) <= hold.amount);
-  if (result === 'ok' && isCounted)
+  if (result === 'ok')
     await restoreLimits(accounts, original, { key: `${prefix}refunded:${id}`, amount }).catch(askForRetry);
   return result;
 }
@@ -134,7 +132,7 @@ function askForRetry(cause: unknown): never {
 async function originalOf(accounts: Accounts, key: string) {
   const original = await accounts.transaction(key);
   if (original?.status !== 'committed') throw new Error(`${key} is not paid`);
-  return original;
+  return { ...original, key };
 }
 
 async function captureOf(accounts: Accounts, hold: string) {
@@ -144,13 +142,19 @@ async function captureOf(accounts: Accounts, hold: string) {
 
 type Original = Awaited<ReturnType<typeof originalOf>>;
 
-/** Credits the meters of a payment. `commitBefore` skips those whose period has ended on the ledger's clock. */
+/**
+ * Reverses a part of a payment's meter legs, so the ledger never restores more than they counted. `commitBefore` skips
+ * the meters whose period has ended on the ledger's clock.
+ */
 async function restoreLimits(accounts: Accounts, original: Original, { key, amount }: { key: string; amount: bigint }) {
   for (const period of PERIODS) {
-    const counted = original.legs.filter(({ from, to }) => to === 'meters' && from.endsWith(`:${period}`));
-    const legs = counted.map(({ from }) => ({ from: 'meters', to: from, amount }));
-    const commitBefore = endOf(period, new Date(original.effectiveAt));
-    if (legs.length > 0) await tryMeters(accounts.transfer({ key: `${key}:${period}`, legs, commitBefore }));
+    const isCounted = ({ from, to }: Original['legs'][number]) => to === 'meters' && from.endsWith(`:${period}`);
+    const meter = original.legs.find(isCounted)?.from;
+    if (meter === undefined) continue;
+    // The balance identifies the period. The dates of a payment change if it is resubmitted after a restore.
+    const commitBefore = endOf(period, Number(-(original.balances[meter] ?? 0n) / STEP));
+    const amounts = original.legs.map((leg) => (isCounted(leg) ? amount : 0n));
+    await tryMeters(accounts.reverse({ key: `${key}:${period}`, of: original.key, amounts, commitBefore }));
   }
 }
 

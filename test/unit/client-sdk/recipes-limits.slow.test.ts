@@ -244,22 +244,24 @@ test('a payment is refused if its id is too long for the later steps, or if it n
   await assertLeft(13_00n, { limits: [MONTHLY] });
 });
 
-test('a reinstated refund is not counted again, as the page warns', async (context) => {
+test('a reinstated refund is not counted again, as the page warns, and its repetition restores nothing', async (context) => {
   const { accounts, pay, assertLeft } = await start(context);
   await pay('p1', 6_00n);
   await refundMetered(accounts, { id: 'r1', payment: 'p1', amount: 6_00n });
   await accounts.reverse({ key: 'failed refund', of: 'metered-refund:r1', reinstate: true });
   await assertLeft(10_00n);
+  assert.equal(await refundMetered(accounts, { id: 'r2', payment: 'p1', amount: 6_00n }), 'ok');
+  await assertLeft(0n);
 });
 
-test('a payment that is resubmitted on the next day with its value date stays in its own period', async (context) => {
+test('a payment that is resubmitted on the next day stays in its own period', async (context) => {
   const { testing, accounts, clock, now, pay, assertLeft, received } = await start(context);
   await pay('kept', 1_00n);
   const [at, before] = [now(), (await accounts.get('meters:alice:day'))?.balance ?? assert.fail()];
   await clock.advance(DAY_MS);
   await assert.rejects(pay('lost', 9_00n, { at }), { code: 'TOO_LATE' });
   await testing.ledger
-    .begin({ type: 'metered.v1', key: 'metered:lost', effectiveAt: at })
+    .begin({ type: 'metered.v1', key: 'metered:lost' })
     .transfer({ from: 'alice', to: 'shop', amount: 9_00n })
     .transfer({ from: 'meters:alice:day', to: 'meters', amount: 9_00n })
     .require({ account: 'meters:alice:day', balance: { gte: before - 9_00n, lte: before + 1_00n } })
