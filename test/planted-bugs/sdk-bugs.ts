@@ -196,7 +196,7 @@ export const SDK_BUGS = {
     find: 'reverse({ key: `${key}:${period}`, of: original.key, amounts,',
     // biome-ignore lint/suspicious/noTemplateCurlyInString: the text of a template
     replace: "transfer({ key: `${key}:${period}`, from: 'meters', to: meter, amount,",
-    unit: 'unit/client-sdk/recipes-limits.slow: the refund of a hold that was raised beyond its count restores nothing',
+    unit: 'unit/client-sdk/recipes-limits.slow: a refund above the count of a hold that was raised restores nothing',
   },
   'escrow-is-not-held': {
     story: "The escrow recipe holds only a part of an order's money, so any transfer can take the rest.",

@@ -152,7 +152,9 @@ async function restoreLimits(accounts: Accounts, original: Original, { key, amou
     const meter = original.legs.find(isCounted)?.from;
     if (meter === undefined) continue;
     // The balance identifies the period. The dates of a payment change if it is resubmitted after a restore.
-    const commitBefore = endOf(period, Number(-(original.balances[meter] ?? 0n) / STEP));
+    const balance = original.balances[meter];
+    if (balance === undefined) throw new Error(`grant this service the right to read ${meter}`);
+    const commitBefore = endOf(period, Number(-balance / STEP));
     const amounts = original.legs.map((leg) => (isCounted(leg) ? amount : 0n));
     await tryMeters(accounts.reverse({ key: `${key}:${period}`, of: original.key, amounts, commitBefore }));
   }
@@ -163,7 +165,8 @@ async function tryMeters(step: Promise<unknown>) {
   try {
     await step;
   } catch (error) {
-    if (!LedgerlineError.is(error) || !['DECLINED', 'VOID', 'KEY_REUSED', 'TOO_LATE'].includes(error.code)) throw error;
+    const final = ['DECLINED', 'VOID', 'KEY_REUSED', 'TOO_LATE', 'TOO_LARGE'];
+    if (!LedgerlineError.is(error) || !final.includes(error.code)) throw error;
   }
 }
 

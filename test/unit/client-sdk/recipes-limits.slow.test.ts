@@ -218,7 +218,7 @@ test('a plain reversal of an old payment makes room in the current period, as th
 });
 
 // Regression test: the refund also erased the count of the other payment.
-test('the refund of a hold that was raised beyond its count restores nothing', async (context) => {
+test('a refund above the count of a hold that was raised restores nothing', async (context) => {
   const { accounts, now, pay, assertLeft } = await start(context);
   await pay('other', 8_00n);
   await pay('h1', 1_00n, { holdUntil: now(DAY_MS) });
@@ -270,4 +270,33 @@ test('a payment that is resubmitted on the next day stays in its own period', as
   await assertLeft(10_00n);
   assert.equal(await refundMetered(accounts, { id: 'r1', payment: 'lost', amount: 9_00n }), 'ok');
   await assertLeft(0n);
+});
+
+test('restoring uses the 255 refunds of a payment, and the last refund succeeds without it', async (context) => {
+  const { accounts, pay, assertLeft } = await start(context, [DAILY, MONTHLY]);
+  const refund = (payment: string, at: number) => refundMetered(accounts, { id: `${payment}:${at}`, payment, amount: 1n });
+  await pay('both', 2_00n);
+  await pay('daily', 8_00n, { limits: [DAILY] });
+  for (let at = 0; at < 85; at++) assert.equal(await refund('both', at), 'ok');
+  await assert.rejects(refund('both', 85), { code: 'TOO_LARGE' });
+  for (let at = 0; at < 128; at++) assert.equal(await refund('daily', at), 'ok');
+  await assertLeft(85n + 127n);
+});
+
+test('a service that cannot read the meters learns which right it lacks, and its retry restores the limit', async (context) => {
+  const { testing, accounts, pay, assertLeft } = await start(context);
+  const ids = ['alice', 'shop', 'meters', 'meters:*'];
+  await accounts.grant({ key: 'grant', name: 'desk', keyPrefix: 'desk:', debit: ids, credit: ids, read: ['meters:*'] });
+  await using ledger = await Ledgerline.connect(testing.url, { onBehalfOf: { name: 'desk', role: 'scoped' } });
+  await pay('other', 4_00n);
+  const at = new Date(testing.clock.now());
+  await payMetered(ledger, { id: 'p1', from: 'alice', to: 'shop', amount: 6_00n, at, limits: [DAILY] }, 'desk:');
+  await accounts.grant({ key: 'less', name: 'desk', keyPrefix: 'desk:', debit: ids, credit: ids });
+  const part = { id: 'r1', payment: 'p1', amount: 2_00n };
+  await assert.rejects(refundMetered(ledger.accounts(), part, 'desk:'), (error: Error) =>
+    /right to read meters:alice:day/.test(String(error.cause)),
+  );
+  await accounts.grant({ key: 'again', name: 'desk', keyPrefix: 'desk:', debit: ids, credit: ids, read: ['meters:*'] });
+  assert.equal(await refundMetered(ledger.accounts(), part, 'desk:'), 'ok');
+  await assertLeft(2_00n);
 });
