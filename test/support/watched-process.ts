@@ -37,7 +37,7 @@ export class WatchedProcess {
     return `${this.#name} ${this.#exit === null ? 'is running' : `exited with ${this.#exit}`}:\n${this.#out}${this.#err}`;
   }
 
-  /** Repeats `probe` with the standard output so far, and returns its first result. Fails at once if the process exits. */
+  /** Repeats `probe` with the standard output so far until it returns. Fails at once if the process exits. */
   async waitFor<T>(probe: (out: string) => T | Promise<T>): Promise<T> {
     let outcome: { value: T } | { error: unknown } | undefined;
     await until(`${this.#name} responds`, async () => {
