@@ -120,8 +120,8 @@ test('runChaos rejects invalid options, also in CommonJS', async () => {
 });
 
 test('the manual lists every fault', () => {
-  const pages = ['chaos', 'chaos-service'].map((name) => readFileSync(`docs/${name}.md`, 'utf8'));
-  const section = pages.map((page) => /^## Faults\n(.*?)^## /ms.exec(page)?.[1]).join('');
+  const pages = ['chaos', 'reference/chaos'].map((name) => readFileSync(`docs/${name}.md`, 'utf8'));
+  const section = pages.map((page) => /^## Faults(?: of a service)?\n(.*?)^## /ms.exec(page)?.[1]).join('');
   const entries = section.match(/^\| `[\w-]+`|(?<=^- \*\*.*:\*\* )`[^.]*/gm)?.join() ?? '';
   const listed = [...entries.matchAll(/`([\w-]+)`/g)].map(([, name]) => name);
   assert.deepEqual(listed.sort(), FAULTS.map(({ name }) => name).sort());
