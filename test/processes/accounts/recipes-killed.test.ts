@@ -52,7 +52,10 @@ async function prepare(context: TestContext, name: string, { code, setUp, partit
   const beforeWrite = async (): Promise<void> => {
     // Not awaited, because no further write may come.
     void testing.beforeNextCommit(beforeWrite);
-    if (run.kills === killsMax) return;
+    // A client that tires of waiting resends its write, which bypasses this hook. It must get no response either.
+    if (run.kills < killsMax) await testing.dropResponses(blockIfChanged);
+  };
+  const blockIfChanged = async (): Promise<void> => {
     const current = await contents();
     if (isDeepStrictEqual(current, known)) return testing.dropNextResponse();
     known = current;
