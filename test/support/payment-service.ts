@@ -1,13 +1,12 @@
 // Drives the example payment service over HTTP: its processes, clients that retry until they get a response, and an
 // audit that compares the ledger with those responses.
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { cpSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Ledgerline } from '@ledgerline/client';
 import { type CleanupScope, temporaryDirectory } from './processes.ts';
+import { WatchedProcess } from './watched-process.ts';
 
 export const SERVICE_DIRECTORY = join(process.cwd(), 'build/client-sdk/examples/payment-service');
 const USERS = ['alice', 'bob', 'carol', 'dave'];
@@ -28,21 +27,10 @@ export interface Request {
 
 /** Starts one instance of the service on a free port. Cleanup kills it. */
 export async function startService(scope: CleanupScope, environment: NodeJS.ProcessEnv, directory = SERVICE_DIRECTORY): Promise<Endpoint> {
-  const child = spawn(process.execPath, [join(directory, 'service.js')], { env: { ...process.env, PORT: '0', ...environment } });
-  const exited = once(child, 'exit');
-  scope.after(async () => {
-    child.kill('SIGKILL');
-    await exited;
-  });
-  let text = '';
-  child.stderr.on('data', (chunk) => {
-    text += chunk;
-  });
-  for await (const chunk of child.stdout) {
-    const port = /port: (\d+)/.exec(`${chunk}`)?.[1];
-    if (port !== undefined) return new Endpoint(`http://127.0.0.1:${port}`);
-  }
-  assert.fail(`the service exited: ${text}`);
+  const env = { ...process.env, PORT: '0', ...environment };
+  const service = new WatchedProcess(scope, [process.execPath, join(directory, 'service.js')], { env, stopSignal: 'SIGKILL' });
+  const port = await service.waitFor((out) => /port: (\d+)/.exec(out)?.[1] ?? assert.fail('it has printed no port'));
+  return new Endpoint(`http://127.0.0.1:${port}`);
 }
 
 /** Copies the service with a planted bug: it makes a new idempotency key for each attempt. Returns its directory. */
