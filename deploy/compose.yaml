@@ -4,7 +4,7 @@
 name: ledgerline
 
 x-image: &image
-  image: ledgerline:0.8.0
+  image: ledgerline:0.9.0
   build:
     context: ..
     dockerfile: deploy/Dockerfile

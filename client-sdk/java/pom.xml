@@ -3,7 +3,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>ledgerline</groupId>
   <artifactId>ledgerline-client</artifactId>
-  <version>0.8.0</version>
+  <version>0.9.0</version>
   <description>The Java client for Ledgerline, a replicated ledger.</description>
   <licenses>
     <license>

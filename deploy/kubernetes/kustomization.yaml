@@ -22,7 +22,7 @@ patches:
     patch: '[{ "op": "add", "path": "/spec/updateStrategy/rollingUpdate", "value": null }]'
 images:
   # Set this to where you pushed the image built from deploy/Dockerfile.
-  - { name: ledgerline, newName: ledgerline, newTag: 0.8.0 }
+  - { name: ledgerline, newName: ledgerline, newTag: 0.9.0 }
 configMapGenerator:
   # Changing the file creates a new pod revision. The name must be unique, or Kustomize also rewrites it in the role.
   - name: ledgerline-node

@@ -15,9 +15,9 @@ import { type BuildOptions, build } from 'esbuild';
 export const RELEASES = ['5da6cc2', '3da0ee5'] as const;
 /** The releases that cannot read cluster format 3. */
 export const RELEASES_BEFORE_FORMAT_3 = [...RELEASES, '568f56a'] as const;
-export const LAST_RELEASE = '6b5cdc4';
+export const LAST_RELEASE = 'f702801';
 /** Every released commit, oldest first. Public names, types and message bytes are compared with each. */
-export const ALL_RELEASES = [...RELEASES_BEFORE_FORMAT_3, 'f47f8a6', '2f08052', 'e106efe', '6f3c8a0', LAST_RELEASE] as const;
+export const ALL_RELEASES = [...RELEASES_BEFORE_FORMAT_3, 'f47f8a6', '2f08052', 'e106efe', '6f3c8a0', '6b5cdc4', LAST_RELEASE] as const;
 export type Release = (typeof ALL_RELEASES)[number];
 
 /** The given release and all later ones. */
@@ -34,6 +34,7 @@ const VERSIONS: Readonly<Record<Release, string | undefined>> = {
   e106efe: '0.5.0',
   '6f3c8a0': '0.6.0',
   '6b5cdc4': '0.7.0',
+  f702801: '0.8.0',
 };
 const BUILD = join(process.cwd(), 'build');
 const run = promisify(execFile);

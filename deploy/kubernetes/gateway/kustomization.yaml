@@ -12,4 +12,4 @@ kind: Kustomization
 resources: [deployment.yaml, service.yaml, disruption-budget.yaml]
 images:
   # Set this to where you pushed the image built from deploy/Dockerfile.
-  - { name: ledgerline, newName: ledgerline, newTag: 0.8.0 }
+  - { name: ledgerline, newName: ledgerline, newTag: 0.9.0 }
