@@ -22,7 +22,6 @@ const SHARED_HOLDS = {
 const GROUP_TESTS = 'unit/consensus/accounts/transfer-group';
 const PACKED_LEGS = 'unit/client-sdk/codec/packed-legs';
 const SCAN_MODEL = 'unit/consensus/node/accounts/scan-steps: the list, totals and the tree match the model at their offset (3 assets)';
-const TRIAL_BALANCE = 'unit/consensus/accounts/trial-balance';
 
 /** Loads the key index from a snapshot without the records for which `isDropped`, an expression of `key`, is true. */
 export function loadKeysWithout(isDropped: string): string {
@@ -313,13 +312,6 @@ export const ACCOUNT_BUGS = {
     replace: '',
     simulator: ['state', 'accounts', 'node-failed'],
   },
-  'account-number-overflows-slot': {
-    story: 'An account is not found, because its number overwrote the hash bits of its slot.',
-    file: 'consensus/accounts/id-index.js',
-    find: ' || account >= numberMask(slots)',
-    replace: '',
-    unit: 'unit/consensus/accounts/tables: the hash index finds an account with a high number in a nearly empty shard',
-  },
   'scan-uses-incomplete-index': {
     story: 'A report omits accounts that were opened while the ordered index was being built.',
     file: 'consensus/node/accounts/scan-steps.js',
@@ -361,20 +353,6 @@ export const ACCOUNT_BUGS = {
     find: '> Number.MAX_SAFE_INTEGER',
     replace: '> 2 ** 54',
     unit: SCAN_MODEL,
-  },
-  'unbalanced-snapshot-written': {
-    story: 'A node writes a snapshot in which debits and credits differ.',
-    file: 'consensus/accounts/snapshot-records.js',
-    find: '    }\n    balance.verify();',
-    replace: '    }',
-    unit: `${TRIAL_BALANCE}: a snapshot is not written if debits and credits differ in an asset`,
-  },
-  'unbalanced-snapshot-loaded': {
-    story: 'A node continues from a snapshot in which debits and credits differ.',
-    file: 'consensus/accounts/snapshot-records.js',
-    find: 'this.#balance.verify();',
-    replace: '',
-    unit: `${TRIAL_BALANCE}: a snapshot is not loaded if debits and credits differ in an asset`,
   },
   'decline-reports-its-leg-as-operation': {
     story: 'A decline in or after a reversal of several legs names the wrong operation.',

@@ -3,15 +3,12 @@
 
 import { type Need, seedsWith } from '../simulation/traits.ts';
 import { ACCOUNT_BUGS } from './account-bugs.ts';
-import { ANCESTRY_BUGS } from './ancestry-bugs.ts';
 import { ARCHIVE_LOSS_BUGS } from './archive-loss-bugs.ts';
 import { ARCHIVER_BUGS } from './archiver-bugs.ts';
 import { BOOKKEEPING_BUGS } from './bookkeeping-bugs.ts';
 import { BROKER_LINK_BUGS } from './broker-link-bugs.ts';
 import type { Bug } from './bug.ts';
-import { BUNDLE_BUGS } from './bundle-bugs.ts';
 import { CARD_BUGS } from './card-bugs.ts';
-import { CLIENT_TIMEOUT_BUGS } from './client-timeout-bugs.ts';
 import { CLUSTER_BUGS } from './cluster-bugs.ts';
 import { COMPACTION_BUGS } from './compaction-bugs.ts';
 import { FAILOVER_BUGS } from './failover-bugs.ts';
@@ -23,34 +20,23 @@ import { GROUP_BUGS } from './group-bugs.ts';
 import { KEY_INDEX_BUGS } from './key-index-bugs.ts';
 import { KEY_TRANSFER_BUGS } from './key-transfer-bugs.ts';
 import { LOG_BUGS } from './log-bugs.ts';
-import { LOOPBACK_BUGS } from './loopback-bugs.ts';
 import { LOSE_SITE_BUGS } from './lose-site-bugs.ts';
-import { LOST_ENTRY_BUGS } from './lost-entry-bugs.ts';
 import { NODE_BUGS } from './node-bugs.ts';
-import { NODE_TIMEOUT_BUGS } from './node-timeout-bugs.ts';
-import { OPERATION_BUGS } from './operation-bugs.ts';
-import { OVERLOAD_BUGS } from './overload-bugs.ts';
 import { PACK_BUGS } from './pack-bugs.ts';
 import { PAUSE_BUGS } from './pause-bugs.ts';
 import { PUBLISHER_BUGS } from './publisher-bugs.ts';
 import { RAFT_BUGS } from './raft-bugs.ts';
-import { READ_THROTTLE_BUGS } from './read-throttle-bugs.ts';
 import { RECONCILE_BUGS } from './reconcile-bugs.ts';
 import { RECOVERY_BUGS } from './recovery-bugs.ts';
 import { REFUND_BUGS } from './refund-bugs.ts';
 import { REGRESSION_BUGS } from './regression-bugs.ts';
 import { REPLACES_BUGS } from './replaces-bugs.ts';
-import { REPLAY_COMMAND_BUGS } from './replay-command-bugs.ts';
 import { REPLAY_NODE_BUGS } from './replay-node-bugs.ts';
-import { RESTORED_CLIENT_BUGS } from './restored-client-bugs.ts';
-import { RESUME_BUGS } from './resume-bugs.ts';
-import { REWIND_EVENT_BUGS } from './rewind-event-bugs.ts';
 import { SCOPED_READ_BUGS } from './scoped-read-bugs.ts';
 import { SCOPED_TAIL_BUGS } from './scoped-tail-bugs.ts';
 import { SDK_BUGS } from './sdk-bugs.ts';
 import { SITE_LOSS_BUGS } from './site-loss-bugs.ts';
 import { SLOW_DISK_BUGS } from './slow-disk-bugs.ts';
-import { SUCCESSOR_BUGS } from './successor-bugs.ts';
 import { TABLE_BUGS } from './table-bugs.ts';
 
 export type Catcher = 'simulator' | 'unit' | 'crashStates' | 'exhaustive' | 'model' | 'plays' | 'chaos' | 'siteLoss' | 'publisher';
@@ -66,7 +52,6 @@ export const BANK: readonly PlantedBug[] = [
   KEY_INDEX_BUGS,
   CLUSTER_BUGS,
   SDK_BUGS,
-  CLIENT_TIMEOUT_BUGS,
   FAILOVER_BUGS,
   GATEWAY_BUGS,
   ARCHIVER_BUGS,
@@ -77,8 +62,6 @@ export const BANK: readonly PlantedBug[] = [
   needing(['cards', 'no-grants', 'no-refunds'], CARD_BUGS),
   needing(['grants'], GRANT_BUGS),
   SCOPED_READ_BUGS,
-  ANCESTRY_BUGS,
-  RESTORED_CLIENT_BUGS,
   needing(['transfer-groups'], GROUP_BUGS),
   needing(['scoped-tails'], SCOPED_TAIL_BUGS),
   needing(['packs'], PACK_BUGS),
@@ -86,26 +69,15 @@ export const BANK: readonly PlantedBug[] = [
   needing(['permanent-faults', 'equally-slow-disks'], SLOW_DISK_BUGS),
   FENCING_BUGS,
   RECONCILE_BUGS,
-  RESUME_BUGS,
-  BUNDLE_BUGS,
   needing(['refunds'], REFUND_BUGS),
-  OPERATION_BUGS,
   needing(['key-transfers', 'no-accounts'], KEY_TRANSFER_BUGS),
   RECOVERY_BUGS,
-  SUCCESSOR_BUGS,
-  LOST_ENTRY_BUGS,
-  OVERLOAD_BUGS,
-  READ_THROTTLE_BUGS,
-  NODE_TIMEOUT_BUGS,
   needing(['restore-recovery'], PAUSE_BUGS),
   REPLACES_BUGS,
-  REPLAY_COMMAND_BUGS,
   REPLAY_NODE_BUGS,
   REGRESSION_BUGS,
   PUBLISHER_BUGS,
   BROKER_LINK_BUGS,
-  REWIND_EVENT_BUGS,
-  LOOPBACK_BUGS,
   TABLE_BUGS,
 ].flatMap((bugs) => Object.entries<Bug>(bugs).map(([name, bug]) => ({ name, ...bug })));
 

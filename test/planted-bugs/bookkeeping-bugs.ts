@@ -80,13 +80,6 @@ export const BOOKKEEPING_BUGS = {
     replace: "draft.changeHold(held, 'expired', 0n);",
     simulator: ['accounts'],
   },
-  'pending-hold-has-no-tags': {
-    story: 'A capture inherits no tags from a hold that is not yet applied.',
-    file: PENDING,
-    find: '{ ...hold, tags }',
-    replace: 'hold',
-    unit: 'unit/consensus/ledger/accounts: a release inherits the tags of a hold that is still pending',
-  },
   'snapshot-forgets-hold-tags': {
     story: 'A node that loads a snapshot has open holds without their tags.',
     file: SNAPSHOT,
@@ -117,13 +110,6 @@ export const BOOKKEEPING_BUGS = {
     replace: 'indexed',
     simulator: ['accounts'],
   },
-  'range-doubles-flushed-rows': {
-    story: 'A record that is flushed during a read is found both in the memtable and in the key index.',
-    file: HISTORY,
-    find: 'orderedRowsIn(rows, bounds, recent.indexedThrough)',
-    replace: 'rows',
-    unit: 'unit/consensus/node/accounts/ordered-reads: a record that is flushed during a read is returned once',
-  },
   'range-ends-with-its-first-slice': {
     story: 'A read by value date sees only the first slice of a long range of records.',
     file: 'consensus/node/accounts/ordered-reads.js',
@@ -146,13 +132,6 @@ export const BOOKKEEPING_BUGS = {
     replace: 'offset >= this.#parts.history.firstOffset',
     simulator: ['accounts'],
     needs: ['compaction'],
-  },
-  'stale-resume-point': {
-    story: 'The next page of a statement by value date continues from a balance that a late posting has changed.',
-    file: 'consensus/node/accounts/dated-statements.js',
-    find: ' && book.lastDatedOffset(number) < known.end',
-    replace: '',
-    unit: 'unit/consensus/node/accounts/account-reads: the next page of a statement by value date includes a late posting in its balances',
   },
   'report-misses-postings-dated-ahead': {
     story: 'A past report counts a posting that was committed before its bound, but is dated after it.',

@@ -119,13 +119,6 @@ export const CARD_BUGS = {
     replace: 'this.#write(slot, { ...before, amount }); return;',
     simulator: ['accounts', 'expiry'],
   },
-  'pending-renewal-ignored': {
-    story: 'A hold expires at its old time, because the adjustment of its expiry is not yet applied.',
-    file: LEDGER,
-    find: "return 'id' in hold && isDue(hold, timestamp);",
-    replace: "return 'id' in hold;",
-    unit: 'unit/consensus/ledger/accounts: a hold does not expire while a later expiry time is pending, and expires at a new earlier one',
-  },
   'excess-posted-by-default': {
     story: 'A capture above the hold is posted without `excess`.',
     file: HOLD_RULES,

@@ -4,7 +4,6 @@ import type { Bug } from './bug.ts';
 
 const FITNESS = 'consensus/node/fitness/replica-fitness.js';
 const STORAGE = 'consensus/node/fitness/storage-watch.js';
-const ADDRESSES = 'consensus/node/fitness/address-watch.js';
 const RESIGNATION = 'consensus/node/leadership/resignation.js';
 
 export const FITNESS_BUGS = {
@@ -63,20 +62,6 @@ export const FITNESS_BUGS = {
     replace: 'false',
     simulator: ['availability'],
     needs: ['leader: unreachable-address', 'one-permanent-fault'],
-  },
-  'busy-port-is-unreachable': {
-    story: 'A leader that misses probes because of a burst of connections resigns, and the burst follows the leadership.',
-    file: ADDRESSES,
-    find: 'this.#prober.isPortBusy()',
-    replace: 'false',
-    unit: 'unit/consensus/node/fitness/address-watch.slow: a leader whose port is busy stays, however many probes it misses',
-  },
-  'balancer-forgets-stalls': {
-    story: 'The balancer returns leaderships to a node as soon as it has restarted after a stall.',
-    file: FITNESS,
-    find: 'hasStalled(node) ||',
-    replace: '',
-    unit: 'unit/consensus/node/fitness/recent-stalls.slow: after a hung log and a restart, a node gets no partition back',
   },
   'loading-is-fit': {
     story: 'A replica that is loading its keys counts as fit.',

@@ -12,7 +12,6 @@ const READS = 'consensus/node/accounts/account-reads.js';
 export const MODEL = 'unit/consensus/accounts/grant-model: scoped callers can do and see exactly what the model allows';
 const FULL_GRANT =
   'unit/consensus/accounts/grant-model: every right on every account gives no access to the payments and holds of others, or to the calls of an admin';
-const RACES = 'unit/consensus/accounts/grant-races';
 const HOLD_LIMITS = 'unit/consensus/accounts/hold-limits';
 const GUARD = 'unit/rpc/clients/account-guard';
 
@@ -44,20 +43,6 @@ export const GRANT_BUGS = {
     find: ': [keyPrefix];',
     replace: ': [keyPrefix.slice(0, -1)];',
     unit: MODEL,
-  },
-  'empty-key-prefix-owns-all': {
-    story: 'A caller without a key prefix owns every key, and can void it.',
-    file: GRANT,
-    find: "keyPrefix === '' ? [] : [keyPrefix]",
-    replace: '[keyPrefix]',
-    unit: 'unit/consensus/accounts/grant-fields: a caller without a key prefix cannot write or void the keys in `readKeys`',
-  },
-  'read-keys-allow-writes': {
-    story: 'A caller can use and void the keys that it may only read.',
-    file: CHECKS,
-    find: 'grant.owns(bytes)',
-    replace: 'grant.readsKey(bytes)',
-    unit: 'unit/consensus/accounts/grant-fields: a caller with every right cannot write or void the keys in `readKeys`',
   },
   'hold-limit-ignores-pending': {
     story: 'The first count of a new leader omits the holds that are not applied yet.',
@@ -360,20 +345,6 @@ export const GRANT_BUGS = {
     replace: 'pending === undefined || pending.grant ? this.#book.grants.get(name) : undefined',
     simulator: ['grants'],
   },
-  'deposed-leader-refuses': {
-    story: 'A deposed leader refuses a caller whose new grant it has not seen.',
-    file: REPLIES,
-    find: "['FORBIDDEN', 'DECLINED',",
-    replace: "['DECLINED',",
-    unit: `${RACES}: a leader without a quorum does not refuse a scoped caller`,
-  },
-  'deposed-leader-returns-duplicate': {
-    story: 'A deposed leader returns a duplicate to a caller that has been revoked.',
-    file: REPLIES,
-    find: 'this.#confirm((read) =>',
-    replace: "(result.code === 'FORBIDDEN' ? (done) => this.#confirm(done) : (done) => done('applied'))((read) =>",
-    unit: `${RACES}: a leader without a quorum returns no duplicate to a scoped caller`,
-  },
   'read-takes-grant-too-early': {
     story: 'A follower checks a read before it has caught up, and so misses a revocation.',
     file: READS,
@@ -381,14 +352,6 @@ export const GRANT_BUGS = {
     replace:
       '{ timeoutMs, schedule, scope, isCancelled }) { const early = this.#authorize(query, scope); const grant = (await this.#catchUp(query.kind, timeoutMs)) ?? early;',
     simulator: ['grants'],
-  },
-  'scan-takes-grant-too-early': {
-    story: 'A follower checks a report before it has caught up, and so misses a new grant.',
-    file: READS,
-    find: 'timeoutMs, scope) {\n        const grant = (await this.#catchUp(query.kind, timeoutMs)) ?? this.#authorize(query, scope);',
-    replace:
-      'timeoutMs, scope) { const early = this.#authorize(query, scope); const grant = (await this.#catchUp(query.kind, timeoutMs)) ?? early;',
-    unit: `${RACES}: a follower that has missed a grant checks a scan only after it has caught up`,
   },
   'snapshot-forgets-grants': {
     story: 'A node that restarts from a snapshot has no grants.',

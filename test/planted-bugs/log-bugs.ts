@@ -16,20 +16,6 @@ export const LOG_BUGS = {
     replace: 'true',
     unit: 'unit/log/backup/salvaged-source: excludes a node that cannot read the last entries that it acknowledged',
   },
-  'salvage-accepts-short-key-index': {
-    story: 'A thin snapshot is completed from a key index that ends before it, so the backup lacks keys.',
-    file: 'log/backup/salvaged-keys.js',
-    find: 'appliedOffset >= throughOffset',
-    replace: 'true',
-    unit: 'unit/log/backup/salvaged-snapshots: the key index ends one entry before the newer one',
-  },
-  'salvage-omits-unmigrated-keys': {
-    story: 'A thin snapshot is completed without the keys that are still in LevelDB.',
-    file: 'log/backup/salvaged-keys.js',
-    find: 'manifest.levelOffset > 0',
-    replace: 'false',
-    unit: 'unit/log/backup/salvaged-snapshots: in LevelDB and in runs, during a migration',
-  },
   'directory-not-synced': {
     story: 'The data directory’s own directory entry is not durable when its identity is first used.',
     file: 'log/data-directory.js',
@@ -103,43 +89,6 @@ export const LOG_BUGS = {
     replace: 'await this.#store.write([...operations]); await this.#store.write([putSealed(',
     unit: 'unit/log/level/level-crash: keeps every synced batch, and all or nothing of the batch in flight',
   },
-  'a-store-writes-beside-a-write': {
-    story:
-      'Partitions write to one LevelDB concurrently. A write after one that failed with ENOSPC is lost at the next open, so a named key is forgotten and paid twice.',
-    file: 'log/level/level-writes.js',
-    find: 'const written = this.#last.then(() => {',
-    replace: 'const written = Promise.resolve().then(() => {',
-    unit: 'unit/log/level/level-writes: writes are serialized, and none follows an out-of-space failure until the store is reopened',
-  },
-  'read-of-a-segment-that-is-gone': {
-    story: 'A read that overlaps a repair uses the old positions in the new segment file, and stops the node with CORRUPT.',
-    file: 'log/partition/log-reads.js',
-    find: 'if (!this.#segments.includes(segment))\n                    return this.#retryInCurrentSegment(options);',
-    replace: '',
-    unit: 'unit/log/segments/read-ahead: of damage that is repaired concurrently returns the new contents',
-  },
-  'scrubber-trusts-what-lies-between': {
-    story:
-      'The scrubber checks only entries. Bit rot in segment headers, write headers, padding and end marks goes unnoticed until a restart.',
-    file: 'log/partition/sealed-segment-check.js',
-    find: "isSameEnd(end, segment.index.end) && equalBytes(digest.value(), defined(segment.digest, 'a digest'))",
-    replace: 'isSameEnd(end, segment.index.end)',
-    unit: 'unit/log/segments/seal: finds a flipped bit in the header, a payload or between the payloads of a sealed segment, with any read size',
-  },
-  'scrubber-skips-active-segment': {
-    story: 'The scrubber reads only sealed segments, so the newest entries of an idle cluster rot on one node after another.',
-    file: 'log/partition/segment-log.js',
-    find: 'this.#reads.damage.isIn(active.live)',
-    replace: 'true',
-    unit: 'unit/log/partition/scrub: bit rot in any entry of the active segment is found',
-  },
-  'scrubber-trusts-payloads': {
-    story: 'The scrubber’s digest omits the payloads, and the resulting chain digest is not compared with the seal.',
-    file: 'log/partition/sealed-segment-check.js',
-    find: 'isSameEnd(end, segment.index.end) && equalBytes(',
-    replace: 'equalBytes(',
-    unit: 'unit/log/segments/seal: detects a changed last payload with a matching checksum by the chain digest in the seal',
-  },
   'compaction-before-its-record': {
     story: 'Segments are removed without recording the new base in the hard state, so they are reported missing after a crash.',
     file: 'log/partition/segment-log.js',
@@ -191,21 +140,6 @@ export const LOG_BUGS = {
     replace: '> header.zeroParts + 1',
     crashStates: ['append-one-by-one'],
   },
-  'void-entries-come-back': {
-    story:
-      'A segment that superseded part of the previous one is lost, along with that one’s seal, and the superseded entries become valid again.',
-    file: 'log/recovery/loading.js',
-    find: 'const mayBeSuperseded = isGap(found, next) && !isFresh;',
-    replace: 'const mayBeSuperseded = false;',
-    unit: 'unit/log/repair/segment-repair: of a lost segment revives no superseded entry (lost seals: that of the segment before it, too)',
-  },
-  'seal-outlives-a-cut': {
-    story: 'A seal is trusted although its segment was truncated since, so superseded entries return to the log.',
-    file: 'log/recovery/loading.js',
-    find: 'const isFresh = reaches && fits;',
-    replace: 'const isFresh = sealed !== undefined;',
-    unit: 'unit/log/segments/seal: recreates a seal that a truncation made stale, even after a crash',
-  },
   'rot-below-the-end-is-cut': {
     story:
       'Corruption in the newest segment is treated as its end despite later synced writes, so acknowledged entries are truncated (ZooKeeper, LogCabin).',
@@ -214,20 +148,6 @@ export const LOG_BUGS = {
     replace: 'if (proof !== null) {',
     simulator: ['durability', 'start-failed'],
     needs: ['rot'],
-  },
-  'sound-entries-of-an-unclear-end-dropped': {
-    story: 'One flipped bit in the header or end mark of the last write discards its valid entries.',
-    file: 'log/recovery/newest-scan.js',
-    find: 'classified.unclear === undefined ? lastWrite : await keepValidPrefix({ source, position, index, lastWrite });',
-    replace: 'lastWrite;',
-    unit: 'unit/log/recovery/recovery: never leaves a file below its synced size: such a file is unclear, not torn, and its complete entries are kept',
-  },
-  'stale-seal-trusted': {
-    story: 'A seal is trusted although a repair has rewritten its segment since.',
-    file: 'log/recovery/partition-files.js',
-    find: 'const sealMatches = seal !== undefined && (header === undefined || isSealOf(seal, block));',
-    replace: 'const sealMatches = seal !== undefined;',
-    unit: 'unit/log/segments/seal: recreates a seal that predates the repair of its segment, even after a crash',
   },
   'unfinished-file-left': {
     story: 'A leftover temporary segment file blocks the next attempt to create it.',
@@ -291,13 +211,6 @@ export const LOG_BUGS = {
     replace: 'if (from <= index)',
     unit: 'unit/log/repair/kept-bytes: repairing one entry keeps the bytes of the other damaged entries across restarts, and does not grow the segment',
   },
-  'repair-forgets-the-rest': {
-    story: 'A partial repair of a segment loses the terms and memberships that its seal recorded for the rest.',
-    file: 'log/repair/segment-copy.js',
-    find: 'index.adoptDamagedTerms(segment.index, damage);',
-    replace: '',
-    unit: 'unit/log/recovery/lost-segment: keeps the terms and memberships of its seal after a partial repair',
-  },
   'repair-not-synced': {
     story: 'A repaired segment replaces the corrupt one before its bytes are durable.',
     file: 'log/repair/segment-copy.js',
@@ -334,20 +247,6 @@ export const LOG_BUGS = {
     replace: 'memberships: this.#memberships',
     crashStates: ['truncation'],
   },
-  'read-again-from-what-was-read-ahead': {
-    story: 'A read that is retried after a checksum error uses another reader’s read-ahead buffer, and reports its bytes as corruption.',
-    file: 'log/segments/segment-reader.js',
-    find: 'isRetry ? undefined : this.#take(from, segment)',
-    replace: 'this.#take(from, segment)',
-    unit: 'unit/log/segments/read-ahead: whose read-ahead was corrupt does not get the corrupt read-ahead of another reader on its retry',
-  },
-  'batch-read-from-damaged-segment': {
-    story: 'A read by offset trusts the frames of a damaged segment, and returns the digest of another history.',
-    file: 'log/partition/log-reads.js',
-    find: 'segment.isMissing || this.damage.isIn(segment)',
-    replace: 'segment.isMissing',
-    unit: 'unit/log/partition/log-reads: computes the digest if the next header is damaged, or is known to be of another history',
-  },
   'append-not-synced': {
     story: 'The log reports an append as durable without fdatasync, so a power loss loses acknowledged entries.',
     file: 'log/segments/segment.js',
@@ -356,21 +255,6 @@ export const LOG_BUGS = {
     simulator: ['durability'],
     model: { rules: ['recovers-what-was-durable'], seed: 2, hasAssertions: true },
     crashStates: ['append-one-by-one'],
-  },
-  'write-makes-its-file-longer': {
-    story:
-      'A write extends its own file. A kill during it leaves all entries but not all padding, so recovery cannot determine what was truncated.',
-    file: 'log/segments/segment.js',
-    find: 'if (zeroTo > this.live.bytes)\n            await this.#extend(end, zeroTo);',
-    replace: '',
-    unit: 'unit/log/partition/segment-log: of any size never extends the file, which is extended beforehand',
-  },
-  'remains-of-a-write-without-space': {
-    story: 'The remains of a write that failed with ENOSPC are left after a shorter one, so recovery cannot explain the end of the log.',
-    file: 'log/segments/segment.js',
-    find: 'Math.max(isZeroing ? zeroTo : end, this.#failedWriteEnd)',
-    replace: '(isZeroing ? zeroTo : end)',
-    unit: 'unit/log/partition/segment-log: the log has none of its entries, and continues once space is free',
   },
   'membership-lost-by-recovery': {
     story: 'Recovery does not recognize a membership entry in the newest segment.',

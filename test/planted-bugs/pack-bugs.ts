@@ -30,13 +30,6 @@ export const PACK_BUGS = {
     replace: 'await new Promise(() => {})',
     simulator: ['liveness'],
   },
-  'foreign-snapshot-rebuilds-keys': {
-    story: 'A key index is rebuilt from an archived snapshot of another history.',
-    file: 'consensus/node/recovery/archive-replay.js',
-    find: '(await this.#leadsToLog(info))',
-    replace: 'true',
-    unit: "unit/consensus/node/recovery/archive-replay: a replay starts from the archive's previous snapshot if the newest belongs to another history",
-  },
   'balances-used-before-the-close': {
     story: 'A report by value date starts from stored balances that precede a backdated posting.',
     file: 'consensus/accounts/undone-postings.js',

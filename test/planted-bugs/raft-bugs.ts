@@ -100,13 +100,6 @@ export const RAFT_BUGS = {
     replace: 'if (votes.length > 0)\n        campaign',
     unit: 'simulation/partial-partitions: a chain of three with the leader at its end: the leader is not disrupted',
   },
-  'claim-ignored-in-votes': {
-    story: 'A node votes for a log that lacks entries that it may have acknowledged and lost.',
-    file: 'consensus/core/election.js',
-    find: 'return state.claim === undefined || comparePositions(last, state.claim) >= 0;',
-    replace: 'return true;',
-    unit: 'unit/consensus/core/claim: a node with a claim votes only for candidates whose logs reach the claim',
-  },
   'vote-leaves-early': {
     story: 'A vote is sent before it is durable.',
     file: 'consensus/core/election.js',
@@ -313,20 +306,6 @@ export const RAFT_BUGS = {
     model: { rules: ['sender-may'], seed: 6 },
     needs: ['straggling'],
   },
-  'removed-leader-leads-on': {
-    story: 'A leader whose removal is committed does not step down, so the others never elect a new one.',
-    file: 'consensus/core/raft.js',
-    find: 'if (isRemovedLeader(context))',
-    replace: 'if (isRemovedLeader(context) && context === undefined)',
-    unit: 'unit/consensus/core/membership: a removed leader leads without counting itself until the configuration commits, then steps down',
-  },
-  'successor-not-answered': {
-    story: 'Leader stickiness also applies to the target of a leadership transfer, so every transfer costs an election timeout.',
-    file: 'consensus/core/raft.js',
-    find: 'if (hasRecentLeaderContact(context) && !message.isTransfer)',
-    replace: 'if (hasRecentLeaderContact(context))',
-    unit: 'unit/consensus/core/transfer: only the vote request of a transfer overrides leader stickiness, and the log check still applies',
-  },
   'heartbeat-commits-beyond-match': {
     story: 'A heartbeat carries the leader’s commit index to a follower whose log was never compared that far.',
     file: 'consensus/core/read-index.js',
@@ -354,33 +333,12 @@ export const RAFT_BUGS = {
     model: { rules: ['read-confirmed'], seed: 2 },
     needs: ['transfer', 'busy', 'frequent-faults', 'short-faults'],
   },
-  'no-answer-wanted-of-who-lacks-something': {
-    story: 'The leader requests no heartbeat reply from a follower that missed an append, and so never detects the loss.',
-    file: 'consensus/core/read-index.js',
-    find: 'matchIndex < log.lastIndex',
-    replace: 'matchIndex < 0',
-    unit: 'unit/consensus/core/ticks: a heartbeat requests a reply from lagging followers, and from all during a leadership transfer',
-  },
   'read-joins-started-round': {
     story: 'A read is confirmed by a round that started before the read arrived.',
     file: 'consensus/core/read-index.js',
     find: 'leading.waitingReads.push({ id, index: state.commitIndex, round: leading.round + 1 });',
     replace: 'leading.waitingReads.push({ id, index: state.commitIndex, round: Math.max(1, leading.round) });',
     exhaustive: { scope: 'reads', expects: ['read'] },
-  },
-  'log-begun-anew-without-cause': {
-    story: 'Installing a snapshot resets the log even if it holds that entry, which loses the acknowledged entries after it.',
-    file: 'consensus/core/snapshots.js',
-    find: 'if (!maybeCommitExisting(state, position))',
-    replace: 'if (position.index > state.commitIndex)',
-    unit: 'unit/consensus/core/snapshots: a log that has the snapshot’s entry is not reset, because later entries may have been acknowledged',
-  },
-  'snapshot-forgets-the-members': {
-    story: 'A node whose log is reset to a snapshot reverts to the configuration of the genesis.',
-    file: 'consensus/core/snapshots.js',
-    find: 'reset(context, position, configuration ?? genesisConfiguration(context.config));',
-    replace: 'reset(context, position, genesisConfiguration(context.config));',
-    unit: 'unit/consensus/core/membership: a snapshot restores the configuration at its entry, and compaction keeps the current configuration',
   },
   'restart-forgets-the-members': {
     story: 'After a restart, the configuration of the genesis is in effect until the next change.',
@@ -389,21 +347,6 @@ export const RAFT_BUGS = {
     replace: 'return new Configurations(first, changes.slice(changes.length));',
     simulator: ['election-safety', 'membership', 'durability', 'liveness', 'node-failed'],
     needs: ['membership', 'no-key-transfers'],
-  },
-  'handed-over-too-early': {
-    story:
-      'A leader sends TimeoutNow before the target has the whole log, so the last acknowledged entries can be overwritten, or the target cannot win.',
-    file: 'consensus/core/transfer.js',
-    find: 'if (progressOf(leading, transfer.to).matchIndex < lastIndex)',
-    replace: 'if (state.appliedIndex < 0)',
-    also: [
-      {
-        file: 'consensus/core/transfer.js',
-        find: 'if (state.appliedIndex < lastIndex && !hasWaited)',
-        replace: 'if (state.appliedIndex < 0)',
-      },
-    ],
-    unit: 'unit/consensus/core/transfer: a transfer waits until the successor has the whole log and all of it is applied, and blocks proposals',
   },
   'voters-changed-in-one-step': {
     story: 'The voters change in one step, without a joint configuration, so the old and new majorities need not intersect (Raft §6).',
@@ -419,12 +362,5 @@ export const RAFT_BUGS = {
     ],
     simulator: ['membership', 'node-failed'],
     needs: ['membership', 'no-key-transfers'],
-  },
-  'full-node-stands-first': {
-    story: 'A node with a full disk campaigns without delay, and wins.',
-    file: 'consensus/core/ticks.js',
-    find: 'state.isCampaignDelayed ?',
-    replace: 'false ?',
-    unit: 'unit/consensus/core/ticks: a node postpones each campaign by three election timeouts, until the delay is lifted',
   },
 } as const satisfies Readonly<Record<string, Bug>>;

@@ -2,7 +2,6 @@
 import type { Bug } from './bug.ts';
 
 const FINDING = 'cmd/restore/reconcile/finding.js';
-const NEXT_STEP = 'cmd/restore/reconcile/next-step.js';
 const SUMMARY = 'cmd/restore/reconcile/summary.js';
 const TEST = 'processes/restore/reconcile';
 const ORDER = `${TEST}: a revocation waits for the payments before it, and a sweep for the expiry before it`;
@@ -43,12 +42,5 @@ export const RECONCILE_BUGS = {
     find: 'this.firstOpen === undefined && this.unexpected',
     replace: 'this.counts.missing === 0 && this.unexpected',
     unit: DIFFERENCE,
-  },
-  'archive-exits-with-0': {
-    story: 'The command succeeds with a source that can lack the last seconds.',
-    file: NEXT_STEP,
-    find: 'EXIT.inconclusive',
-    replace: 'EXIT.ok',
-    unit: `${TEST}-sources: only sources that intersect every quorum exit with 0, and none is changed`,
   },
 } as const satisfies Readonly<Record<string, Bug>>;

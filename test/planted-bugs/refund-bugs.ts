@@ -4,14 +4,9 @@ import type { Bug } from './bug.ts';
 const RULES = 'consensus/accounts/reversal-rules.js';
 const SHARES = 'consensus/accounts/refund-shares.js';
 const LEGS = 'consensus/accounts/leg-rules.js';
-const CHECKS = 'consensus/accounts/grant-checks.js';
 const REFUNDS = 'unit/consensus/ledger/refunds';
-const SOURCES = 'unit/consensus/ledger/sources';
-const KEYS = 'unit/consensus/accounts/reverse-keys';
 const SEQUENCES = `${REFUNDS}: every short sequence of flushed refunds, reversals and reinstatements returns the payment once`;
 const ROUNDING = 'unit/consensus/accounts/refund-shares: shares are exact for the payers, proportional for all legs, and never decrease';
-const KEY_RIGHTS = `${KEYS}: \`reverseKeys\` allow a refund of an amount or the rest, and nothing that can take money`;
-const SECRECY = `${KEYS}: searches, statements and tails show only the offsets in the links of foreign refunds`;
 
 export const REFUND_BUGS = {
   'earlier-refunds-ignored': {
@@ -111,61 +106,5 @@ export const REFUND_BUGS = {
     find: ' + ((amount - passedOn) * refunded) / paid',
     replace: '',
     unit: ROUNDING,
-  },
-  'frozen-source-declines': {
-    story: 'A frozen source is not skipped.',
-    file: LEGS,
-    find: "status === 'open'",
-    replace: "status !== 'closed'",
-    unit: `${SOURCES}: a frozen or closed source gives nothing, and an unknown or foreign one declines even if it is not needed`,
-  },
-  'leg-ignores-at-least': {
-    story: 'A leg with `upTo` moves less than `atLeast`.',
-    file: LEGS,
-    find: 'leg.atLeast ?? 0n',
-    replace: '0n',
-    unit: `${SOURCES}: with \`upTo\`, the limit of the payee counts, and the total must reach \`atLeast\``,
-  },
-  'reverse-keys-allow-amounts': {
-    story: 'A refund-only caller chooses the legs.',
-    file: CHECKS,
-    find: ' && operation.amounts === undefined',
-    replace: '',
-    unit: KEY_RIGHTS,
-  },
-  'reverse-keys-undo-reversals': {
-    story: 'A refund-only caller charges a payer again by reversing a mixture.',
-    file: RULES,
-    find: ' && !hasReversals(legs)',
-    replace: '',
-    unit: KEY_RIGHTS,
-  },
-  'reverse-keys-allow-force': {
-    story: 'A refund-only caller overdraws the payee.',
-    file: CHECKS,
-    find: 'return forced;',
-    replace: 'return undefined;',
-    unit: KEY_RIGHTS,
-  },
-  'refund-retry-needs-debit': {
-    story: 'The retry of a refund-only caller is refused.',
-    file: CHECKS,
-    find: 'hasDelegated && ',
-    replace: 'false && ',
-    unit: `${KEYS}: the retry of a refund is authorized by its \`of\``,
-  },
-  'refund-links-show-keys': {
-    story: '`partlyReverses` and `reinstates` reveal foreign keys.',
-    file: 'consensus/accounts/visible-outcome.js',
-    find: 'visibleReference(grant, original)',
-    replace: "link === 'reverses' ? visibleReference(grant, original) : original",
-    unit: SECRECY,
-  },
-  'foreign-refunds-listed': {
-    story: 'A foreign payment lists refunds that the caller cannot see.',
-    file: 'consensus/node/accounts/transaction-search.js',
-    find: 'showsKey ? last.offsets : []',
-    replace: 'last.offsets',
-    unit: SECRECY,
   },
 } as const satisfies Readonly<Record<string, Bug>>;

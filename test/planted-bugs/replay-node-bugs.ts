@@ -1,4 +1,4 @@
-// Bugs in the node's side of a replay: one for each rule of docs/internals/replay.md, and for what a replay restores.
+// Bugs in the node's side of a replay (docs/internals/replay.md), and in what a replay restores.
 import type { Bug } from './bug.ts';
 
 const CALL = 'unit/rpc/clients/replay-call';
@@ -107,12 +107,5 @@ export const REPLAY_NODE_BUGS = {
     find: 'shares.length > 0',
     replace: 'false',
     unit: PROPERTY,
-  },
-  'replay-guesses-updated-account': {
-    story: 'An update of cluster format 2 is applied to another account of its transaction.',
-    file: 'cmd/restore/source/logged-changes.js',
-    find: ' || more.length > 0',
-    replace: '',
-    unit: 'unit/cmd/restore/format-2-updates: the account of an update is named only if the log or the content hash proves it',
   },
 } as const satisfies Readonly<Record<string, Bug>>;

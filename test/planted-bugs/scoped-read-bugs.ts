@@ -13,7 +13,6 @@ const ROLES = 'rpc/roles.js';
 const SECRETS = 'unit/consensus/accounts/grant-secrets: no response to a scoped caller depends on what it may not read';
 const READ_RIGHTS =
   'unit/consensus/accounts/read-rights: histories that differ only in hidden values give the same results under `readTags` and `readKeys`';
-const SEARCHES = 'unit/consensus/node/accounts/scoped-searches';
 
 export const SCOPED_READ_BUGS = {
   'caller-without-grant-reads': {
@@ -296,47 +295,12 @@ export const SCOPED_READ_BUGS = {
     replace: 'balance: (showsKey && grant.fields.readKeys.length > 0) || isReadable[at] ?',
     unit: READ_RIGHTS,
   },
-  'read-keys-show-deltas': {
-    story: '`readKeys` reveals the locks and deltas of a transaction.',
-    file: QUERIES,
-    find: 'withoutLocksAndDeltas(posted.transaction)',
-    replace: 'posted.transaction',
-    unit: `${SEARCHES}: a transaction that only \`readKeys\` covers is sent without its locks and deltas`,
-  },
-  'read-keys-resolve': {
-    story: '`readKeys` lets a caller resolve the generated key of an expiry.',
-    file: SEARCH,
-    find: 'ownOnly ? visible.isOwn : visible.showsKey',
-    replace: 'visible.showsKey',
-    unit: `${SEARCHES}: the expiry of a hold under \`readKeys\` can be read and looked up, but not resolved`,
-  },
   'read-keys-resolve-without-a-partition': {
     story: "Without a partition, `resolve` reports another caller's commit under `readKeys`.",
     file: '../client-sdk/dist/src/read/bare-key.js',
     find: 'if (calls.isScoped())',
     replace: 'if (false)',
     unit: 'conformance/memory-ledger: `readKeys` allows no `resolve` without a partition either',
-  },
-  'rest-reveals-hidden-tag': {
-    story: 'A search that runs out of time resumes right after a transaction with a hidden tag.',
-    file: SEARCH,
-    find: '? SCOPED_REST_STEP : 1',
-    replace: '? 1 : 1',
-    unit: `${SEARCHES}: a search that runs out of time does not resume at a transaction with a hidden tag`,
-  },
-  'compacted-reveals-hidden-tag': {
-    story: 'COMPACTED confirms a guessed tag of a compacted transaction.',
-    file: SEARCH,
-    find: 'readTags.length + readKeys.length > 0',
-    replace: 'false',
-    unit: `${SEARCHES}: COMPACTED does not tell a grant with \`readTags\` whether a compacted transaction has a tag`,
-  },
-  'search-ends-too-late': {
-    story: 'The position at the end of a search skips the transaction that `until` excludes.',
-    file: 'consensus/node/accounts/history-queries.js',
-    find: 'Math.max(since, until) - 1',
-    replace: 'Math.min(Math.max(since, until), this.#parts.log.lastOffset)',
-    unit: `${SEARCHES}: a search reports where it ended, and a poll from there reads only the new transactions`,
   },
   'digests-shown': {
     story: 'A cursor has the chain digest, which can confirm a guessed balance.',

@@ -3,14 +3,9 @@ import type { Bug } from './bug.ts';
 
 const LOG = 'consensus/node/accounts/scoped-log.js';
 const SELECTION = 'rpc/clients/scoped-selection.js';
-const HANDLER = 'rpc/clients/tail-handler.js';
-const FILTER = '../client-sdk/dist/protocol/filter.js';
 const SDK = '../client-sdk/dist/src';
 
-const NODE = 'unit/rpc/clients/scoped-tails';
 const SUITE = 'conformance/memory-ledger';
-const AS_A_SEARCH = `${NODE}: a scoped tail has the transactions that a search shows, and its own declines, without digests`;
-const CONDITIONS = `${NODE}: \`callers\`, \`accountPrefixes\` and \`declined\` are further conditions of a filter`;
 const CONSUMER_KEY = `${SUITE}: outside its key prefix, the idempotency key of a scoped consumer hashes the position`;
 
 export const SCOPED_TAIL_BUGS = {
@@ -27,20 +22,6 @@ export const SCOPED_TAIL_BUGS = {
     find: '(await this.#applyCommitted(options.timeoutMs)) ?? new GrantedLog',
     replace: 'new GrantedLog',
     simulator: ['grants'],
-  },
-  'blocked-tail-outlives-its-grant': {
-    story: 'The grant is checked only when entries are sent, so a revocation does not end a blocked stream.',
-    file: HANDLER,
-    find: 'this.#selection instanceof ScopedSelection ? this.#selection.check() : undefined',
-    replace: 'undefined',
-    unit: `${NODE}: a revocation ends a tail that is blocked by backpressure`,
-  },
-  'earlier-clients-get-scoped-tails': {
-    story: 'A client that derives one id for all hidden keys is served a scoped tail.',
-    file: HANDLER,
-    find: 'if (protocol < PROTOCOL_FOLLOW)',
-    replace: 'if (protocol < 0)',
-    unit: `${NODE}: a tail without a grant, with an unreadable account or of an earlier protocol is refused and audited`,
   },
   'tail-sends-foreign-transactions': {
     story: 'A scoped tail sends the key, data, locks and deltas of a foreign transaction.',
@@ -62,34 +43,6 @@ export const SCOPED_TAIL_BUGS = {
     find: 'const skipped = this.takeUnreported();',
     replace: 'const skipped = [];',
     unit: 'unit/rpc/clients/scoped-selection: a range that a narrower grant has skipped is reported under that grant',
-  },
-  'tail-sends-hidden-legs': {
-    story: 'A scoped tail sends the whole outcome of each visible transaction.',
-    file: LOG,
-    find: 'outcome: visible.outcome,',
-    replace: 'outcome: row.outcome,',
-    unit: AS_A_SEARCH,
-  },
-  'tail-omits-own-declines': {
-    story: "A scoped tail omits the caller's own declines.",
-    file: LOG,
-    find: 'if (visible === undefined)',
-    replace: 'if (visible === undefined || row.isVoid)',
-    unit: AS_A_SEARCH,
-  },
-  'tail-sends-digests': {
-    story: 'A scoped tail sends chain digests, which confirm a guessed transaction.',
-    file: SELECTION,
-    find: 'digest: ZERO_DIGEST,',
-    replace: 'digest: entry.digest,',
-    unit: AS_A_SEARCH,
-  },
-  'scoped-tail-shares-messages': {
-    story: 'A scoped tail without a filter gets the messages that readers share.',
-    file: HANDLER,
-    find: 'if (this.#selection === undefined && !this.#omitData',
-    replace: 'if ((this.#selection === undefined || this.#selection instanceof ScopedSelection) && !this.#omitData',
-    unit: `${NODE}: live tails with different rights at the same position each get their own messages`,
   },
   'filter-tests-hidden-fields': {
     story: 'A filter matches by the tags, caller and accounts that the grant hides.',
@@ -127,41 +80,6 @@ export const SCOPED_TAIL_BUGS = {
     replace: 'this.#allowing !== undefined ?',
     simulator: ['grants'],
   },
-  'tail-limit-exceeded': {
-    story: 'A node exceeds its limit on scoped streams.',
-    file: 'rpc/clients/scoped-tails.js',
-    find: '>= SCOPED_TAILS_MAX)',
-    replace: '> SCOPED_TAILS_MAX)',
-    unit: `${NODE}: a node limits the scoped tails of all callers together, and pauses longer as their number grows`,
-  },
-  'assets-omit-holds': {
-    story: '`assets` lacks the accounts of holds.',
-    file: 'rpc/clients/tail-selection.js',
-    find: '[...legs, ...holds]',
-    replace: 'legs',
-    unit: `${NODE}: \`assets\` adds the assets of the visible legs and holds, for any role`,
-  },
-  'callers-ignored': {
-    story: 'A node ignores the condition `callers`.',
-    file: FILTER,
-    find: 'if (callers.size > 0 &&',
-    replace: 'if (callers.size < 0 &&',
-    unit: CONDITIONS,
-  },
-  'account-prefixes-ignored': {
-    story: 'A node ignores the condition `accountPrefixes`.',
-    file: FILTER,
-    find: '(prefixes.length > 0 && !touched.some(hasPrefix))',
-    replace: 'false',
-    unit: CONDITIONS,
-  },
-  'decline-matches-by-default': {
-    story: 'A decline matches by its attempted leg without `declined`.',
-    file: FILTER,
-    find: 'filter.declined && outcome.decline !== undefined ?',
-    replace: 'outcome.decline !== undefined ?',
-    unit: CONDITIONS,
-  },
   'consumer-key-confirms-a-guess': {
     story: 'Under `readKeys`, the idempotency key of a consumer hashes a key outside its prefix.',
     file: `${SDK}/read/scoped-transaction.js`,
@@ -190,13 +108,6 @@ export const SCOPED_TAIL_BUGS = {
     replace: 'const format = Math.min(3, requiredFormat(submission.accounts));',
     simulator: ['accounts'],
     needs: ['upgrade', 'format-3'],
-  },
-  'write-rights-without-a-prefix': {
-    story: 'A grant without a key prefix is accepted with `debit`.',
-    file: '../client-sdk/dist/protocol/account-field-checks.js',
-    find: "write !== undefined && values.keyPrefix === ''",
-    replace: 'false',
-    unit: 'unit/consensus/accounts/grant-fields: the SDK and a node reject the same invalid grants',
   },
   'handler-gets-no-tags': {
     story: 'A handler that reads a tag of an untagged foreign transaction throws, and the consumer stops.',

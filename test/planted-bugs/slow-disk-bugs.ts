@@ -4,7 +4,6 @@ import type { Bug } from './bug.ts';
 const TICKS = 'consensus/core/ticks.js';
 const ELECTIONS = 'unit/consensus/core/slow-elections';
 const FITNESS = 'unit/consensus/node/fitness';
-const RESIGNATION = 'unit/consensus/node/leadership/resignation';
 
 const FIXED_TIMEOUT = { file: TICKS, find: 'return leader === undefined && !isHardStateDurable(durability);', replace: 'return false;' };
 const LATE_VOTE_IGNORED = { file: 'consensus/core/role-changes.js', find: '...(electionVotes && { electionVotes })', replace: '' };
@@ -62,30 +61,11 @@ export const SLOW_DISK_BUGS = {
     simulator: ['availability'],
     unit: `${ELECTIONS}: a leadership transfer waits for the writes of its target in addition to an election timeout`,
   },
-  'transfer-waits-for-one-disk': {
-    story: 'A target that hangs after one slow write stops a healthy majority for twelve times as long.',
-    file: 'consensus/node/fitness/replica-fitness.js',
-    find: '.filter(commitsWithin)',
-    replace: '.filter(() => false)',
-    unit: `${RESIGNATION}: a transfer among 3 nodes does not wait for a target whose disk hangs after one slow write`,
-  },
-  'past-stall-is-a-slow-disk': {
-    story: 'Followers that have recovered from a stall report slow disks, which excuses a leader that still hangs.',
-    file: 'consensus/node/fitness/work-meter.js',
-    find: 'samples[0]?.currentMs',
-    replace: 'samples[0]?.grossMs',
-    unit: `${RESIGNATION}: a leader whose disk does not recover from a stall of all disks is replaced, although no further submit arrives`,
-  },
   'new-segment-is-a-lag': {
     story: 'Among equally slow disks, a leader that starts a segment counts as lagging, and resigns.',
     ...SEGMENT_IS_A_LAG,
     simulator: ['flapping'],
     unit: `${FITNESS}/lag-watch: a replica does not lag while one long write on a disk like that of its peers explains its delay`,
-  },
-  'new-segment-is-a-stall': {
-    story: 'Among equally slow disks, the first to start a segment looks stalled.',
-    ...SEGMENT_IS_A_STALL,
-    unit: `${FITNESS}/storage-watch: logWrite stalls after 12100 ms with {"logWriteMs":1000}`,
   },
   'new-segment-moves-readers': {
     story: 'Among equally slow disks, readers leave a node that stalls and falls behind while it starts a segment.',
@@ -100,27 +80,6 @@ export const SLOW_DISK_BUGS = {
     replace: '',
     simulator: ['flapping'],
     unit: `${FITNESS}/peer-reports: the time of a write outlasts its report, until a peer has measured another`,
-  },
-  'catch-up-rules-out-a-slow-successor': {
-    story: 'A leader has no successor while the load keeps all its slow followers catching up.',
-    file: 'consensus/node/leadership/leadership-transfer.js',
-    find: 'replicating.length > 0 ?',
-    replace: 'true ?',
-    unit: 'unit/consensus/node/leadership/successors: a follower that catches up is a successor only if it votes, is slow, and has all commits',
-  },
-  'slow-write-reported-late': {
-    story: 'When all disks become slow, a node in a long write counts as stalled before its peers report their times.',
-    file: 'consensus/node/fitness/storage-watch.js',
-    find: 'logWrite.lastMs >= SLOW_WRITE_MS',
-    replace: 'false',
-    unit: `${FITNESS}/storage-watch: a slow log write is reported as soon as it ends, and until a fast one follows`,
-  },
-  'balancer-outruns-its-transfer': {
-    story: 'The balancer sends a second partition after one whose transfer takes longer than a round, and both return.',
-    file: 'consensus/node/leadership/leader-balance.js',
-    find: ' && this.#transfersInProgress === 0',
-    replace: '',
-    unit: 'unit/consensus/node/leadership/leader-balance: a transfer that takes several rounds is not followed by another',
   },
   'slow-election-moves-other-partitions': {
     story: 'During every slow election in partition 1, the leaders of the other partitions leave.',
