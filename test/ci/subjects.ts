@@ -58,10 +58,7 @@ const IMPORT = ['unit/cmd/import', 'unit/cmd/cli/import', ...processes('imports'
 const CHAOS = ['unit/cmd/chaos', 'unit/cmd/cli/chaos', ...processes('chaos'), 'chaos'];
 const PAGES = ['unit/client-sdk/snippets', 'unit/client-sdk/examples', ...processes('manual')];
 const AUDIT = ['unit/cmd/shared/audit', 'unit/cmd/cli/audit', ...processes('monitoring/audit-reads', 'accounts/account-roles')];
-const clientIn = (language: string): string[] => [
-  'rules/clients',
-  ...processes(`clients/${language}`, 'clients/readme', 'manual/quickstarts'),
-];
+const clientIn = (language: string): string[] => [...processes(`clients/${language}`, 'clients/readme', 'manual/quickstarts')];
 const PYTHON = [...clientIn('python'), 'chaos/python-service', 'chaos/marketplace'];
 /** Code that every command uses. */
 const COMMANDS = [...CLI, 'unit/cmd', ...SERVER, ...HTTP, ...FEEDS, ...RESTORE, ...DEPLOY, ...IMPORT, ...CHAOS];
