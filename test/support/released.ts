@@ -120,7 +120,8 @@ export async function releasedDeploy(commit: Release): Promise<object> {
 /** The output is inside the release's package, so that it reads the release's own systemd units. */
 async function bundleDeploy(work: string): Promise<void> {
   const source = join(work, 'source');
-  const contents = ['init', 'scripts'].map((name) => `export * from './cmd/cli/deploy/${name}.ts';`).join('\n');
+  const modules = ['init', 'scripts', 'run-init', 'run-deploy'].map((name) => `cmd/cli/deploy/${name}.ts`);
+  const contents = modules.flatMap((path) => (existsSync(join(source, path)) ? `export * from './${path}';` : [])).join('\n');
   await build({
     ...optionsFor(source),
     stdin: { contents, resolveDir: source },

@@ -37,6 +37,7 @@ const RELEASES: Readonly<Record<string, Fixture>> = {
   '0.5.0': { path: 'test/fixtures/release-e106efe', format: 4, check: checkBothHistories },
   '0.6.0': { path: 'test/fixtures/release-6f3c8a0', format: 5, check: checkAllHistories },
   '0.7.0': { path: 'test/fixtures/release-6b5cdc4', format: 5, check: checkAllHistories },
+  '0.8.0': { path: 'test/fixtures/release-f702801', format: 5, check: checkAllHistories },
 };
 
 async function checkNode({ format, check }: Fixture, { cluster, ledger }: FixtureNode): Promise<void> {

@@ -27,6 +27,7 @@ const ADDED_FIELDS: Readonly<Record<string, Fields>> = {
   '2f08052': REFUND_FIELDS,
   e106efe: REFUND_FIELDS,
   '6f3c8a0': {},
+  '6b5cdc4': {},
   [LAST_RELEASE]: {},
 };
 
