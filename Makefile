@@ -54,9 +54,9 @@ help:
 demo: build
 	@$(NODE) build/bin/ledgerline.js demo
 
-## Run a local three-node cluster at strict level 3 until Ctrl-C
+## Run a local three-node cluster until Ctrl-C
 dev: build
-	@$(NODE) build/bin/ledgerline.js dev --strict-level $(or $(LEDGERLINE_STRICT_LEVEL),3)
+	@$(NODE) build/bin/ledgerline.js dev
 
 ### Tests (docs/internals/testing.md)
 

@@ -42,7 +42,6 @@ x-feed: &feed
 x-feed-environment: &feed-environment
   LEDGERLINE_URL: ledgerline://n1:7401,n2:7401,n3:7401
   LEDGERLINE_TLS_CA: /etc/ledgerline/certs/ca.crt
-  LEDGERLINE_STRICT_LEVEL: ${LEDGERLINE_STRICT_LEVEL:-0}
   LEDGERLINE_DATABASE: postgres://postgres@/postgres?host=/var/run/postgresql
 
 services:
@@ -110,7 +109,6 @@ services:
       LEDGERLINE_TLS_CA: /etc/ledgerline/certs/ca.crt
       LEDGERLINE_TLS_CERTIFICATE: /etc/ledgerline/certs/gateway.crt
       LEDGERLINE_TLS_KEY: /etc/ledgerline/certs/gateway.key
-      LEDGERLINE_STRICT_LEVEL: ${LEDGERLINE_STRICT_LEVEL:-0}
       LEDGERLINE_GATEWAY_LISTEN: 0.0.0.0:7400
       LEDGERLINE_GATEWAY_HTTPS_CERTIFICATE: /etc/ledgerline/certs/gateway.crt
       LEDGERLINE_GATEWAY_HTTPS_KEY: /etc/ledgerline/certs/gateway.key

@@ -3,8 +3,8 @@ import { X509Certificate } from 'node:crypto';
 import { organizationsOf, type TlsIdentity } from '@ledgerline/client/internal';
 import type { FastifyRequest } from 'fastify';
 import { NAME_BYTES_MAX } from '#protocol';
-import type { Ambiguity } from '../../rpc/http/ambiguous-values.ts';
 import type { HttpCaller } from '../../rpc/http/api-context.ts';
+import { Problem } from '../../rpc/http/problem.ts';
 import { roleAmong } from '../../rpc/roles.ts';
 import { encodeIds } from '../../rpc/tls/crl.ts';
 import { unauthenticated, unusableFile } from './authentication-errors.ts';
@@ -62,6 +62,7 @@ export function prepareCredentials(request: FastifyRequest, { tokens, issuers }:
  */
 export function authenticate(request: FastifyRequest, { tokens, issuers, certificates, anonymous }: Credentials): HttpCaller {
   const bearers = tokens ?? issuers;
+  if (bearers === undefined) checkNoIgnoredToken(request);
   if (bearers === undefined && certificates === undefined) return anonymous;
   if (request.jwt instanceof Error) throw request.jwt;
   if (issuers !== undefined && request.jwt !== null) return issuers.callerOf(request.jwt);
@@ -81,14 +82,12 @@ export function authenticate(request: FastifyRequest, { tokens, issuers, certifi
   return { name: owner.name, role: owner.role === 'node' ? 'admin' : owner.role, certificateIds: encodeIds(owner.path) };
 }
 
-/** A gateway without a tokens file would serve the owner of a token with other rights, which may be wider. */
-export function findIgnoredToken(request: FastifyRequest, { tokens, issuers }: Credentials): Ambiguity | undefined {
-  if ((tokens ?? issuers) !== undefined || !bearerOf(request)?.token.startsWith('llt_')) return undefined;
-  return {
-    detail: 'the request has a token, but this gateway checks none',
-    hint: 'start the gateway with --tokens, or send no token',
-    level: 2,
-  };
+/** Without a check of its token, a caller would get other rights than its own, which may be wider. */
+function checkNoIgnoredToken(request: FastifyRequest): void {
+  if (bearerOf(request)?.token.startsWith('llt_'))
+    throw new Problem('INVALID', 'the request has a token, but this gateway checks none', {
+      hint: 'start the gateway with --tokens, or send no token',
+    });
 }
 
 function byToken(request: FastifyRequest, tokens: TokenStore | undefined): HttpCaller {

@@ -1,6 +1,6 @@
 // The gateway's clients of the cluster: one for each caller, so that the nodes apply its role and limits, and audit it
 // by name. All clients belong to the first cluster that any of them reached.
-import { type ConnectOptions, Ledgerline, LedgerlineError } from '@ledgerline/client';
+import { Ledgerline, LedgerlineError } from '@ledgerline/client';
 import { CERTIFICATE_IDS } from '@ledgerline/client/internal';
 import type { HttpCaller } from '../../rpc/http/api-context.ts';
 import type { Admission } from '../../rpc/http/in-flight.ts';
@@ -24,14 +24,8 @@ export class ClientPool {
   readonly #closed = new AbortController();
   readonly #timer: NodeJS.Timeout;
   #clusterId: string | undefined;
-  readonly #optionsFor: (caller: string | undefined) => ConnectOptions;
 
-  constructor(
-    cluster: ClusterSettings,
-    { callersMax, idleMs = IDLE_MS }: { readonly callersMax: number; readonly idleMs?: number },
-    optionsFor = (_caller: string | undefined): ConnectOptions => ({}),
-  ) {
-    this.#optionsFor = optionsFor;
+  constructor(cluster: ClusterSettings, { callersMax, idleMs = IDLE_MS }: { readonly callersMax: number; readonly idleMs?: number }) {
     this.#cluster = cluster;
     this.#callersMax = callersMax;
     this.#timer = setInterval(() => this.#closeUnusedSince(performance.now() - idleMs), idleMs).unref();
@@ -55,7 +49,7 @@ export class ClientPool {
     const { url, tls, deadlineMs, reconcile } = this.#cluster;
     const onBehalfOf = name === undefined ? {} : { onBehalfOf: { name, role, [CERTIFICATE_IDS]: certificateIds } };
     const options = { name: 'ledgerline-gateway', tls, deadlineMs, defaultDeadlineMs: deadlineMs, signal: this.#closed.signal };
-    const ledger = await Ledgerline.connect(url, { ...options, reconcile, ...this.#optionsFor(name), ...onBehalfOf });
+    const ledger = await Ledgerline.connect(url, { ...options, reconcile, ...onBehalfOf });
     this.#clusterId ??= ledger.cluster;
     if (ledger.cluster === this.#clusterId) return ledger;
     // A restored cluster may lack acknowledged payments and their keys. An operator decides when callers may use it.

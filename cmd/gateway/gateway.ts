@@ -18,7 +18,7 @@ import { VERSION } from '../../rpc/version.ts';
 import { AUDIT_CLOSE_MS, type AuditLog } from '../shared/audit/audit-log.ts';
 import { CommandError } from '../shared/exit.ts';
 import { TlsFileReader } from '../shared/tls-file-reader.ts';
-import { anonymousCaller, authenticate, findIgnoredToken } from './authentication.ts';
+import { anonymousCaller, authenticate } from './authentication.ts';
 import { ClientPool } from './client-pool.ts';
 import { addConsoleFiles } from './console-files.ts';
 import { ContactMonitor } from './contact-monitor.ts';
@@ -30,7 +30,6 @@ import { IssuerStore } from './issuer-store.ts';
 import { limitConnections, OpenConnections } from './open-connections.ts';
 import { Readiness } from './readiness.ts';
 import { checkProtected, type GatewaySettings, hasAuthentication } from './settings.ts';
-import { ambiguityHandler, clientGuards } from './strict-mode.ts';
 import { TokenStore } from './token-store.ts';
 import { auditWrites } from './write-audit.ts';
 
@@ -85,7 +84,7 @@ export async function startGateway(settings: GatewaySettings, log: Logger, exten
   const closing = new AbortController();
   // Every open stream listens.
   setMaxListeners(0, closing.signal);
-  const pool = new ClientPool({ ...settings.cluster, tls }, settings.limits, clientGuards(settings, log));
+  const pool = new ClientPool({ ...settings.cluster, tls }, settings.limits);
   // With authentication, every call is made on behalf of a caller, which the nodes refuse for a scoped certificate.
   const probeName = hasAuthentication(settings) ? 'readiness check' : undefined;
   const readiness = new Readiness(() => pool.connect({ name: probeName, role: 'reader' }), log);
@@ -154,15 +153,9 @@ function createApp(parts: Parts): FastifyInstance {
   });
   const monitor = new ContactMonitor(() => readiness.client(), log, closing);
   const context: ApiContext = {
-    authenticate: (request) => {
-      const caller = authenticate(request, credentials);
-      const ignored = findIgnoredToken(request, credentials);
-      if (ignored !== undefined) context.handleAmbiguity(ignored, caller, request);
-      return caller;
-    },
+    authenticate: (request) => authenticate(request, credentials),
     ledgerFor: (caller, request) => pool.clientFor(caller, admissionOf(request)),
     contactWith: (partition) => monitor.contactWith(partition),
-    handleAmbiguity: ambiguityHandler(settings, log),
     deadlineMs: settings.cluster.deadlineMs,
     requestsMax: limits.requestsMax,
     streamsMax: limits.streamsMax,

@@ -4,7 +4,6 @@
 import type { TlsOptions } from '@ledgerline/client';
 import { isLoopback } from '../../consensus/vocabulary/loopback.ts';
 import { usageError } from '../shared/exit.ts';
-import type { StrictLevel } from '../shared/strict-level.ts';
 import type { KeyTiming } from './issuer-keys.ts';
 
 export interface GatewayLimits {
@@ -73,8 +72,6 @@ export interface GatewaySettings {
   /** Enables the audit log. */
   readonly auditFile?: string | undefined;
   readonly isBehindProxy: boolean;
-  /** Selects the ambiguous values that are refused instead of logged. */
-  readonly strictLevel: StrictLevel;
   /** Lowercase names without ports, or `*`. */
   readonly allowedHosts: readonly string[];
   readonly limits: GatewayLimits;

@@ -27,6 +27,7 @@ const PROCESS_LINES = {
   'connection-limit': ['warn', 'too many connections: closing idle ones first; find their source, or raise the open-file limit'],
   'trace-failed': ['warn', 'cannot write the --trace file: recording has stopped'],
   'tracing-failed': ['warn', 'cannot export spans to the collector: dropping them until it recovers'],
+  'setting-ignored': ['warn', 'a key of the configuration has no effect'],
   'tracing-setting-ignored': ['warn', 'an OTEL_* variable has a value that the node cannot use'],
   'tracing-recovered': ['info', 'exporting spans to the collector again'],
   'archive-started': ['info', 'connected to the archive, which holds this partition up to `offset`'],

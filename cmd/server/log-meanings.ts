@@ -20,6 +20,7 @@ export const LOG_MEANINGS: Readonly<Record<LogEvent, string>> = {
     'A `port` is at its [connection limit](limits.md#connections-and-open-files). Find the source of the connections, or raise the open-file limit.',
   'trace-failed': 'The `--trace` file cannot be written, so the node continues without recording. Check its volume.',
   'tracing-failed': 'The node cannot export spans, and drops them. Transactions are not affected. Check the collector.',
+  'setting-ignored': 'The configuration turns off a protection that always applies. Remove the key in `error`.',
   'tracing-setting-ignored': 'An `OTEL_*` variable has an invalid value. Correct the one in `error`, and restart the node.',
   'tracing-recovered': 'The collector accepts spans again.',
 

@@ -105,6 +105,7 @@ export async function runNode(
     audit.handleEvent(event, fields);
     nodeLog.log(event, fields, message);
   };
+  for (const notice of config.notices ?? []) log('setting-ignored', { error: notice });
   if (wasReassigned) log('place-taken', { place: loaded.node.id });
   const signal = args.exitWithParent ? AbortSignal.any([context.signal, parentGone()]) : context.signal;
   // Standard error may be the same hung file as the log, and a write to it would block.

@@ -22,6 +22,7 @@ import type { ClientLimits } from '../../rpc/limits/client-usage.ts';
 import { CommandError } from '../shared/exit.ts';
 import { dataDirectoryOf } from '../shared/output-paths.ts';
 import { pathOf } from '../shared/paths.ts';
+import { RETIRED_NODE_KEYS, removeRetiredKeys } from '../shared/retired-names.ts';
 import { decodeText } from '../shared/text-encoding.ts';
 import { type ArchiveConfig, archiveConfigOf, type HistoryConfig, historyConfigOf, logSizingOf } from './archive/archive-config.ts';
 import { causesIn } from './config-causes.ts';
@@ -100,6 +101,8 @@ export interface ServerConfig {
   readonly tracing: { readonly endpoint?: string | undefined };
   /** The other values of this section are kept in `storage`. */
   readonly accounts: { readonly limitsRole: LimitsRole };
+  /** Of the retired keys with an unsafe value. Absent if there is none. */
+  readonly notices?: readonly string[];
 }
 
 /**
@@ -150,6 +153,7 @@ function dropEmptySections(document: Record<string, unknown>): void {
 
 function configOf(document: Record<string, unknown>, { file, env, running }: Parameters<typeof parseConfig>[1]): ServerConfig {
   dropEmptySections(document);
+  const notices = removeRetiredKeys(document, RETIRED_NODE_KEYS).map((notice) => `${file}: ${notice}`);
   const origins = applyVariables(document, env);
   const result = schema.safeParse(document);
   if (!result.success)
@@ -208,6 +212,7 @@ function configOf(document: Record<string, unknown>, { file, env, running }: Par
     metrics,
     tracing,
     accounts: { limitsRole: accounts.limitsRole },
+    ...(notices.length > 0 && { notices }),
   };
   // The check blocks the event loop if a volume hangs, so a reload checks only the path that it changes.
   if (running === undefined) checkOutputPaths(config, origins);

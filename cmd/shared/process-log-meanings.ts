@@ -18,10 +18,6 @@ export const GATEWAY_EVENTS: EventMeanings = {
   ],
   'partition-reachable': ['info', 'The leader of `partition` responds again.'],
   'request-refused': ['warn', 'The gateway refused a `call` with `status`. `detail` has the reason.'],
-  'ambiguous-request': [
-    'warn',
-    'The gateway accepted a request that is probably a mistake. Correct the caller `who` before you raise the [strict level](gateway.md#strict-mode).',
-  ],
   'connection-limit': [
     'warn',
     'The gateway is at its connection `limit`. Find the source of the connections, or raise the setting that the message names.',

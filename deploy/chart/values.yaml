@@ -37,9 +37,6 @@ archive:
   # The cron schedule of `ledgerline backup verify`. An empty one disables it.
   verifySchedule: "17 3 * * 0"
 
-# The strict level of gateways and feeds. Use 3. The default is 2, but with `fromManifests` you must set it.
-# strictLevel: 3
-
 # The gateway, each feed and `jobs` also accept nodeSelector, tolerations and priorityClassName, which default to
 # those of the nodes. The gateway and each feed accept affinity, podAnnotations, extraEnv, extraVolumes and
 # extraVolumeMounts too.

@@ -28,8 +28,6 @@ config:
 
 # The lifetime of a certificate. The CA lasts ten years. Safari accepts a gateway's certificate only up to 824 days.
 tls: { days: 1825 }
-# For the gateways, the feeds and SITE/operator.env. The default is 2.
-strictLevel: 3
 
 # Each gets SITE/certs/NAME.crt and NAME.key. After you remove a client or lower its role, revoke its certificates.
 clients:

@@ -6,8 +6,6 @@ export interface Ambiguity {
   /** Names the field, but not its value, so that it can be logged. */
   readonly detail: string;
   readonly hint: string;
-  /** The strict level that refuses it. Default: 1. */
-  readonly level?: 2;
 }
 
 /** Matches every body with an ambiguous value, and few others. */

@@ -2,7 +2,6 @@
 import type { Ledgerline } from '@ledgerline/client';
 import type { FastifyRequest } from 'fastify';
 import type { Role } from '../roles.ts';
-import type { Ambiguity } from './ambiguous-values.ts';
 
 /** The roles that an HTTP caller can have. */
 export type CallerRole = Exclude<Role, 'node'>;
@@ -46,8 +45,6 @@ export interface ApiContext {
   ledgerFor(caller: HttpCaller, request: FastifyRequest): Ledgerline | Promise<Ledgerline>;
   /** Called for each request, and periodically for each open stream. An election does not change the result. */
   contactWith(partition: number): Contact;
-  /** Called before a valid request with an ambiguous value is served. Throws a `Problem` to refuse the request. */
-  handleAmbiguity(ambiguity: Ambiguity, caller: HttpCaller, request: FastifyRequest): void;
   /** The deadline of each call to the cluster. */
   readonly deadlineMs: number;
   /** The maximum number of open event streams and exports, for each caller. */

@@ -3,6 +3,7 @@
 import type { Server } from 'node:http';
 import type { ServerOptions as HttpsOptions } from 'node:https';
 import { type Ledgerline, LedgerlineError } from '@ledgerline/client';
+import { EARLIER_ATTEMPT } from '@ledgerline/client/internal';
 import { type FastifyHttpOptions, type FastifyInstance, type FastifyReply, type FastifyRequest, fastify } from 'fastify';
 import { z } from 'zod';
 import { defined } from '../../consensus/vocabulary/assert.ts';
@@ -181,7 +182,7 @@ function addRoute(app: FastifyInstance, route: Route, { context, streams, inFlig
     if (request.bodyBytes !== null) request.body = parseBody(request.bodyBytes);
     const call = callOf(request, reply, deadlineMs);
     const ambiguity = call.body === undefined ? undefined : findAmbiguity(request.bodyBytes?.toString() ?? '');
-    if (ambiguity !== undefined) context.handleAmbiguity(ambiguity, call.caller, request);
+    if (ambiguity !== undefined) throw new Problem('INVALID', ambiguity.detail, { hint: ambiguity.hint + EARLIER_ATTEMPT });
     // A load balancer may route the caller's next connection to another gateway.
     if (call.isCutOff) reply.header('connection', 'close');
     let body: string | undefined;

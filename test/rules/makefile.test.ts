@@ -39,11 +39,6 @@ test('make help lists every target in a group, and starts with the first steps',
   assert.doesNotMatch(make(['help']), /^.{121}/m);
 });
 
-test('make dev runs at strict level 3, unless the variable selects another', () => {
-  assert.match(commandsOf('dev'), / dev --strict-level 3$/m);
-  assert.match(commandsOf('dev', 'LEDGERLINE_STRICT_LEVEL=0'), / dev --strict-level 0$/m);
-});
-
 test('make without a target builds', () => {
   assert.equal(commandsOf(), commandsOf('build'));
   assert.match(commandsOf(), /deploy\/build\.mjs --all/);

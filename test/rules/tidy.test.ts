@@ -241,12 +241,6 @@ test('every make target that the documents name exists', () => {
   }
 });
 
-test('every page starts a development cluster at strict level 3', () => {
-  const lenient = (text: string): string[] => text.match(/ledgerline\s+dev\b(?! --strict-level 3| --memory).*/g) ?? [];
-  for (const path of files('*.md', ':!CHANGELOG.md', ':!docs/reference/cli.md')) assert.deepEqual(lenient(read(path)), [], path);
-  assert.equal(lenient('Start `ledgerline dev --nodes 1`.').length, 1);
-});
-
 test('every page for operators has a test that runs its commands', () => {
   const tests = [...files('test/processes/*.test.ts'), ...files('test/processes/*.scenario.ts')].map(read);
   const missing = (pages: readonly string[]): string[] =>

@@ -17,7 +17,7 @@ export function commandsUnder(heading: string, page = 'deploy/README.md'): strin
 }
 
 /** Parses the Compose file, and substitutes its variables as Compose does. The default is a new installation. */
-export function readCompose(variables: Variables = { LEDGERLINE_STRICT_LEVEL: '3' }) {
+export function readCompose(variables: Variables = {}) {
   const substitute = (_key: unknown, value: unknown) =>
     typeof value === 'string' ? value.replace(/\$\{(\w+):-(.*?)\}/g, (_, name, fallback) => variables[name] || fallback) : value;
   return parse(readFileSync('deploy/compose.yaml', 'utf8'), substitute, { merge: true });

@@ -24,10 +24,14 @@ const (
 
 // Config holds the optional settings of a [TestLedger].
 type Config struct {
-	Command     []string // Default: $LEDGERLINE_BIN, or ledgerline on the PATH.
-	Partitions  int      // Default: 1.
-	StrictLevel int      // The gateway's --strict-level. Default: $LEDGERLINE_STRICT_LEVEL, or 0.
+	Command    []string // Default: $LEDGERLINE_BIN, or ledgerline on the PATH.
+	Partitions int      // Default: 1.
+
+	// Deprecated: StrictLevel is ignored.
+	StrictLevel int
 }
+
+var reportNoEffect sync.Once
 
 // TestLedger is a "ledgerline dev --memory" process. Its methods call t.Fatal on failure.
 type TestLedger struct {
@@ -56,8 +60,8 @@ func New(t testing.TB, config *Config) *TestLedger {
 		command = []string{cmp.Or(os.Getenv("LEDGERLINE_BIN"), "ledgerline")}
 	}
 	command = append(command, "dev", "--memory", "-o", "json", "--partitions", strconv.Itoa(cmp.Or(config.Partitions, 1)))
-	if config.StrictLevel != 0 {
-		command = append(command, "--strict-level", strconv.Itoa(config.StrictLevel))
+	if config.StrictLevel == 1 || config.StrictLevel == 2 {
+		reportNoEffect.Do(func() { t.Log("ledgerlinetest: StrictLevel has no effect: the safe behaviour always applies") })
 	}
 	l := &TestLedger{t: t, process: exec.Command(command[0], command[1:]...)}
 	l.process.Stderr = os.Stderr

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 class CheckoutTest {
   @Test
   void chargesOnceWhenAResponseIsLost() {
-    try (var test = TestLedger.start(1, 3)) { // One partition, at strict level 3.
+    try (var test = TestLedger.start()) {
       Checkout.openAccounts(test.client());
       test.dropNextResponse();
       assertEquals(200, Checkout.charge(test.client(), "17"));

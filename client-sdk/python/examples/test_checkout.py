@@ -10,7 +10,7 @@ from ledgerline_client import Ledgerline, TestLedger
 
 class CheckoutTest(unittest.TestCase):
     def setUp(self) -> None:
-        self.server = TestLedger(strict_level=3)
+        self.server = TestLedger()
         self.addCleanup(self.server.close)
         self.ledger = Ledgerline(self.server.url)
         self.addCleanup(self.ledger.close)

@@ -1,7 +1,7 @@
 // The flags of `accounts`, and of the commands for transfers and holds. Every value is declared as a string, so that
 // the parser never converts an amount, an id or a key to a number.
 import { command, type ValuesOf } from '../common/declaration.ts';
-import { KEY, KEY_FORMS, PARTITION, REPLACES, SHARED, STRICT_LEVEL, TAG_FILTER, TIME_ZONE, text, texts, toggle } from '../common/flags.ts';
+import { KEY, KEY_FORMS, PARTITION, REPLACES, SHARED, TAG_FILTER, TIME_ZONE, text, texts, toggle } from '../common/flags.ts';
 
 export const CONNECTION = { ...SHARED, partition: PARTITION } as const;
 const ANY_WRITE = {
@@ -188,9 +188,8 @@ export const REVERSE = command('reverse [original]', 'Refund all or part of a tr
   ...EFFECTIVE_AT,
   ...FORCE,
   ...WRITE,
-  ...STRICT_LEVEL,
   ...CONNECTION,
-}).example('$0 reverse --key refund-1 --of invoice-1 --amount 4.00 --strict-level 3', '');
+}).example('$0 reverse --key refund-1 --of invoice-1 --amount 4.00', '');
 
 export const HOLD = command('hold [hold-id]', 'Reserve money until it is captured, is released or expires', {
   'hold-id': { ...HOLD_ID, describe: 'Hold id (default: the key)' },

@@ -24,9 +24,7 @@ export async function runReverse(args: ArgumentsOf<typeof REVERSE>, context: Com
     if (typed === undefined) return { reinstate };
     return { amount: await inUnits(typed, async () => defined((await assetsOfLegs(client, of))[0], 'the first leg')) };
   };
-  // Installations export level 2 for their gateways, and their scripts have always run this command without its checks.
-  const strictLevel = args.strictLevel !== undefined || (context.strictLevel ?? 0) >= 3 ? context.strictLevel : 0;
-  return runWrite(args, { ...context, strictLevel }, async (client) => ['reverse', { of, force, ...(await partOf(client)) }]);
+  return runWrite(args, context, async (client) => ['reverse', { of, force, ...(await partOf(client)) }]);
 }
 
 function parseLegs(values: readonly string[]): Map<number, TypedAmount> {

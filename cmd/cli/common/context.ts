@@ -4,7 +4,6 @@ import type { Ledgerline } from '@ledgerline/client';
 import type { TimeZone } from '../../../rpc/formats/time-zone.ts';
 import type { Report, WorkContext } from '../../shared/progress.ts';
 import { SentWrites } from '../../shared/sent-writes.ts';
-import type { StrictLevel } from '../../shared/strict-level.ts';
 import { type ClientFlags, type ClientSettings, clientSettings, outputFormat } from './client-settings.ts';
 import { namingOmitted } from './omitted-partitions.ts';
 import { maybeProgress } from './progress.ts';
@@ -29,8 +28,6 @@ export interface Context extends Pick<WorkContext, 'env' | 'sleep'> {
   readonly omitsPartitions?: boolean;
   /** From `--time-zone` or its variable, if the command has that flag. */
   readonly timeZone?: TimeZone | undefined;
-  /** From `--strict-level` or its variable, if the command has that flag. */
-  readonly strictLevel?: StrictLevel | undefined;
 }
 
 /** The context that the parser passes to a handler. */
@@ -78,7 +75,6 @@ export async function withClient<T>(
     deadlineMs: settings.timeoutMs,
     defaultDeadlineMs: settings.timeoutMs,
     tls: settings.tls,
-    strict: context.strictLevel,
     reconcile: flags.reconcile,
   });
   const client = { ...context, settings, render, ledger, writes: context.writes ?? new SentWrites() };

@@ -2,7 +2,7 @@
 
 import type { Argv, Options, PositionalOptions } from 'yargs';
 import { type ExitCode, usageError } from '../../shared/exit.ts';
-import { parseStrictLevel } from '../../shared/strict-level.ts';
+import { noticesOf, RETIRED_FLAGS, RETIRED_VARIABLES, type RetiredVariable } from '../../shared/retired-names.ts';
 import { checkSingle } from './argument-checks.ts';
 import type { CommandContext, Context } from './context.ts';
 import { isConnectionFlag, parseTimeZone } from './flags.ts';
@@ -13,6 +13,8 @@ export interface CommandHost {
   /** The unparsed arguments. */
   readonly args: readonly string[];
   readonly context: Context;
+  /** The names of the enclosing commands, each followed by a space. */
+  readonly parents?: string;
 }
 
 /**
@@ -80,7 +82,8 @@ export function route<D extends Declaration>(
   const camelCase = (name: string): string => name.replace(/-(\w)/g, (_, letter: string) => letter.toUpperCase());
   const lists = Object.keys(flags).flatMap((name) => (flags[name]?.array || flags[name]?.isRepeatable ? [name, camelCase(name)] : []));
   const declare = (parser: Argv, host: CommandHost): Argv => {
-    subgroup?.(parser, host);
+    subgroup?.(parser, below(host, usage));
+    for (const { name, type } of retiredOf(RETIRED_FLAGS, host, usage)) parser.option(name, { type, hidden: true, global: false });
     for (const [name, flag] of Object.entries(flags)) {
       if (positionals.includes(name)) parser.positional(name, flag as PositionalOptions);
       else parser.option(name, subgroup ? { ...flag, global: false } : flag);
@@ -98,9 +101,9 @@ export function route<D extends Declaration>(
       (inner) => declare(inner, host),
       (argv) => {
         checkSingle(argv, lists);
+        reportRetired(argv, host, usage);
         const timeZone = 'time-zone' in flags ? parseTimeZone(argv.timeZone as string | undefined, host.context.env) : undefined;
-        const strictLevel = 'strict-level' in flags ? parseStrictLevel(argv.strictLevel, host.context.env) : undefined;
-        const context = { ...host.context, timeZone, strictLevel, words: host.args, omitsPartitions: omitsPartitions(argv, host.args) };
+        const context = { ...host.context, timeZone, words: host.args, omitsPartitions: omitsPartitions(argv, host.args) };
         throw new ParsedCommand(async () => (await load())(argv as ArgumentsOf<D>, context));
       },
     );
@@ -116,8 +119,30 @@ export function group(usage: string, summary: string, routes: readonly NamedComm
     throw usageError(request, `ledgerline ${nameIn(usage)} --help lists them`);
   };
   const addGroup: AddCommand = (parser, host) =>
-    parser.command(usage, summary, (inner) => routes.reduce((all, add) => add(all, host), inner).demandCommand(1, request), refuse);
+    parser.command(
+      usage,
+      summary,
+      (inner) => routes.reduce((all, add) => add(all, below(host, usage)), inner).demandCommand(1, request),
+      refuse,
+    );
   return Object.assign(addGroup, { commandName: nameIn(usage), subcommands: routes });
+}
+
+function below(host: CommandHost, usage: string): CommandHost {
+  return { ...host, parents: `${host.parents ?? ''}${nameIn(usage)} ` };
+}
+
+function retiredOf<Name extends RetiredVariable>(names: readonly Name[], { parents = '' }: CommandHost, usage: string): Name[] {
+  return names.filter(({ commands }) => commands.includes(parents + nameIn(usage)));
+}
+
+function reportRetired(argv: Readonly<Record<string, unknown>>, host: CommandHost, usage: string): void {
+  const { env, streams } = host.context;
+  const notices = [
+    ...retiredOf(RETIRED_FLAGS, host, usage).flatMap((flag) => noticesOf(flag, argv[flag.name], `--${flag.name}`)),
+    ...retiredOf(RETIRED_VARIABLES, host, usage).flatMap((variable) => noticesOf(variable, env[variable.name])),
+  ];
+  for (const notice of notices) streams.err(`ledgerline: ${notice}\n`);
 }
 
 function nameIn(usage: string): string {

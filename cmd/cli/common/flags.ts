@@ -39,9 +39,6 @@ export const TIME_ZONE = {
   'time-zone': text('Time zone in which dates are read and printed, e.g. Europe/Berlin or +01:00 (LEDGERLINE_TIME_ZONE)'),
 } as const;
 export const CONSOLE_TIME_ZONE = text('Time zone of the console, e.g. Europe/Berlin or +01:00 (LEDGERLINE_TIME_ZONE; default UTC)');
-export const STRICT_LEVEL = {
-  'strict-level': text('Refuse likely mistakes: 0, 1, 2 or the recommended 3 (LEDGERLINE_STRICT_LEVEL; default 0)'),
-} as const;
 export const NODE = text('Read only from the node with this id');
 export const KEY = { type: 'string', demandOption: true, describe: 'The idempotency key' } as const;
 export const KEY_FORMS = {

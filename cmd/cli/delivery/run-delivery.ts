@@ -36,12 +36,11 @@ interface DeliveryRun {
 }
 
 export async function runDelivery({ kind, options, start }: DeliveryRun, args: RunArguments, context: Context): Promise<ExitCode> {
-  const isStrict = (context.strictLevel ?? 0) >= 2;
   await runFeed({ name: prefixOf({ kind, name: args.name }), listen: parseFeedListen(args.listen), signal: context.signal }, (follow) =>
     withDelivery(kind, args, context, async (connected) => {
       const delivery = { ...connected, client: deliveryClient(await tailClient(connected.client)), sendsRewindEvents: args.rewindEvents };
-      checkTypes(args, { isStrict });
-      await checkDefaultFile(delivery, { isStrict: isStrict || args.database === undefined });
+      checkTypes(args);
+      await checkDefaultFile(delivery);
       await follow({
         ...feedOptions(connected.client, options.partitions?.[0]),
         start: (onState, log) => start(delivery, { ...options, onState }, log),
@@ -51,22 +50,21 @@ export async function runDelivery({ kind, options, start }: DeliveryRun, args: R
   return EXIT.ok;
 }
 
-function checkTypes({ type = [] }: RunArguments, { isStrict }: { readonly isStrict: boolean }): void {
+function checkTypes({ type = [] }: RunArguments): void {
   const mistaken = type.find((one) => EVENT_TYPE.test(one));
   if (mistaken === undefined) return;
   const message = `--type ${mistaken} names a type of event, but --type selects by the type of the transaction, \`data.type\``;
   const hint = 'omit it: commits are always sent, and --declined adds declines';
-  if (isStrict) throw usageError(message, hint);
-  process.emitWarning(`${message}; ${hint}`, { code: 'LEDGERLINE_FILTER_CANNOT_MATCH' });
+  throw usageError(message, hint);
 }
 
 /** A second checkpoint would skip or repeat events. LEDGERLINE_DATABASE may have been exported only for a mirror. */
-async function checkDefaultFile({ kind, name, database, records }: Delivery, { isStrict }: { readonly isStrict: boolean }): Promise<void> {
+async function checkDefaultFile({ kind, name, database, records }: Delivery): Promise<void> {
   const file = defaultFile(kind, name);
   if (database.label === file || !existsSync(file)) return;
   const message = `${labelOf({ kind, name })} has the checkpoint file ${file}, but LEDGERLINE_DATABASE or --database selects ${database.label}`;
   const hint = `continue from the file with \`${shellLine(['--database', file])}\`, or see docs/feeds.md to change the database`;
-  if (isStrict && (await records.checkpoints()).size === 0) throw usageError(message, hint);
+  if ((await records.checkpoints()).size === 0) throw usageError(message, hint);
   process.emitWarning(`${message}; ${hint}`, { code: 'LEDGERLINE_SECOND_CHECKPOINT' });
 }
 

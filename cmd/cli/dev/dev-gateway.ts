@@ -28,15 +28,14 @@ export interface DevGateway {
   close(): Promise<void>;
 }
 
-type DevSettings = Pick<GatewaySettings, 'timeZone' | 'strictLevel'>;
+type DevSettings = Pick<GatewaySettings, 'timeZone'>;
 
 /** The settings of a gateway without credentials, on a free port. */
-export function devGatewaySettings(url: string, { timeZone, strictLevel }: DevSettings): GatewaySettings {
+export function devGatewaySettings(url: string, { timeZone }: DevSettings): GatewaySettings {
   return {
     listen: { host: HOST, port: 0 },
     cluster: { url, tls: undefined, deadlineMs: DEADLINE_MS },
     isBehindProxy: false,
-    strictLevel,
     allowedHosts: [],
     limits: DEFAULT_LIMITS,
     timeZone,

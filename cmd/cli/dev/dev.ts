@@ -12,7 +12,6 @@ import { outputPathOf } from '../../shared/output-paths.ts';
 import { parentGone } from '../../shared/parent-gone.ts';
 import { parseInteger } from '../../shared/parse-integer.ts';
 import { shellLine } from '../../shared/shell.ts';
-import type { StrictLevel } from '../../shared/strict-level.ts';
 import { tableText } from '../../shared/table.ts';
 import { withTemporaryDirectory } from '../../shared/temporary-directory.ts';
 import { abbreviated } from '../../shared/terminal-text.ts';
@@ -51,7 +50,6 @@ export async function runDev(args: DevArguments, context: Context): Promise<Exit
     takeOrders,
     isTemporary,
     timeZone: context.timeZone?.name,
-    strictLevel: context.strictLevel ?? 0,
   };
   const runIn = (directory: string): Promise<void> =>
     runCluster({ directory, nodes, partitions, basePort, isTls: args.tls === true }, devContext);
@@ -86,7 +84,6 @@ interface DevContext {
   readonly takeOrders: boolean;
   readonly isTemporary: boolean;
   readonly timeZone: string | undefined;
-  readonly strictLevel: StrictLevel;
 }
 
 /** Runs the nodes until the signal is aborted, then stops them. */

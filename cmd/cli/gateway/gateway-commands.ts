@@ -2,7 +2,7 @@
 import { CALLER_ROLES } from '../../../rpc/roles.ts';
 import { DEFAULT_LIMITS } from '../../gateway/settings.ts';
 import { command } from '../common/declaration.ts';
-import { CONSOLE_TIME_ZONE, OUTPUT, SHARED, STRICT_LEVEL, TIME_ZONE, text, texts } from '../common/flags.ts';
+import { CONSOLE_TIME_ZONE, OUTPUT, SHARED, TIME_ZONE, text, texts } from '../common/flags.ts';
 
 const TOKENS = text('File of token hashes (LEDGERLINE_GATEWAY_TOKENS)');
 const NAME = { type: 'string', demandOption: true, describe: 'Name of the caller, as the audit log shows it' } as const;
@@ -19,8 +19,6 @@ export const GATEWAY = command('gateway', 'Serve the HTTP API and the console', 
   'audit-file': text('Record refusals and writes of shared names in this audit log; SIGHUP then reopens it'),
   'behind-tls-proxy': { type: 'boolean', describe: 'A proxy terminates TLS; authentication is still required' },
   'allow-host': texts('Another name to accept in the Host header, or *; repeatable'),
-  strict: { type: 'boolean', describe: 'Level 1: refuse numbers with a decimal point or an exponent, and null as a limit' },
-  ...STRICT_LEVEL,
   'time-zone': CONSOLE_TIME_ZONE,
   'max-body': text(`Size of a request body (default ${DEFAULT_LIMITS.bodyBytesMax / 1024 ** 2}MiB)`),
   'max-rate': text(`Requests per second of one caller (default ${DEFAULT_LIMITS.requestsPerSecondMax})`),

@@ -5,7 +5,6 @@ import { usageError } from '../../shared/exit.ts';
 import { outputPathOf } from '../../shared/output-paths.ts';
 import { parseInteger } from '../../shared/parse-integer.ts';
 import { pathOf } from '../../shared/paths.ts';
-import type { StrictLevel } from '../../shared/strict-level.ts';
 import { parseBytes } from '../../shared/units.ts';
 import { parseDuration } from '../common/client-settings.ts';
 
@@ -22,7 +21,6 @@ export function gatewaySettings(
   flags: Readonly<Record<string, unknown>>,
   env: NodeJS.ProcessEnv,
   cluster: ClusterSettings,
-  strictLevel: StrictLevel = 0,
 ): GatewaySettings {
   const read: Read = (flag, parse) => {
     if (flags[flag] !== undefined) return parse(String(flags[flag]), `--${flag}`);
@@ -30,7 +28,6 @@ export function gatewaySettings(
     const value = env[variable]?.trim() ?? '';
     return value === '' ? undefined : parse(value, variable);
   };
-  const isStrict = read('strict', parseBoolean);
   return {
     cluster: read('reconcile', parseBoolean) ? { ...cluster, reconcile: true } : cluster,
     listen: read('listen', parseListen) ?? DEFAULT_LISTEN,
@@ -40,7 +37,6 @@ export function gatewaySettings(
     signOutUrl: read('sign-out-url', parseSignOutUrl),
     auditFile: read('audit-file', (text) => outputPathOf(text)),
     isBehindProxy: read('behind-tls-proxy', parseBoolean) ?? false,
-    strictLevel: strictLevel || (isStrict ? 1 : 0),
     allowedHosts: read('allow-host', parseHosts) ?? [],
     limits: limits(read),
   };

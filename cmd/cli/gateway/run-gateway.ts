@@ -14,12 +14,9 @@ import { Renderer } from '../common/render.ts';
 import type { GATEWAY } from './gateway-commands.ts';
 import { gatewaySettings } from './gateway-flags.ts';
 
-export async function runGateway(
-  flags: ArgumentsOf<typeof GATEWAY>,
-  { env, streams, signal, timeZone, strictLevel }: Context,
-): Promise<ExitCode> {
+export async function runGateway(flags: ArgumentsOf<typeof GATEWAY>, { env, streams, signal, timeZone }: Context): Promise<ExitCode> {
   const { url, tls, timeoutMs, output } = await clientSettings(flags, env);
-  const settings = gatewaySettings(flags, env, { url, tls, deadlineMs: timeoutMs }, strictLevel);
+  const settings = gatewaySettings(flags, env, { url, tls, deadlineMs: timeoutMs });
   const gateway = await startGateway({ ...settings, timeZone: timeZone?.name }, openGatewayLog(process.stderr.fd));
   tuneGc();
   shareLookups();

@@ -1,6 +1,6 @@
 // Declares the `ledgerline mirror` commands and their flags.
 import { command } from '../common/declaration.ts';
-import { FEED_LISTEN, SHARED, STRICT_LEVEL, text, toggle } from '../common/flags.ts';
+import { FEED_LISTEN, SHARED, text, toggle } from '../common/flags.ts';
 
 export const DATABASE_FLAGS = {
   database: text('URL of the PostgreSQL database (LEDGERLINE_DATABASE)'),
@@ -12,7 +12,6 @@ export const RUN = command('run', 'Copy all partitions into PostgreSQL tables, e
   once: toggle('Exit when the tables have what was committed at the start'),
   rewind: toggle('After a restore, move the lost rows to lost_transactions and lost_postings, and continue'),
   listen: FEED_LISTEN,
-  ...STRICT_LEVEL,
   ...SHARED,
 })
   .example('$0 mirror run --database postgres://finance@db/books', 'until it is stopped')

@@ -1,7 +1,7 @@
 // The declarations of `ledgerline publish run`, `status` and `move`.
 import { PUBLISHER } from '../../feeds/delivery/delivery-kind.ts';
 import { type ArgumentsOf, command } from '../common/declaration.ts';
-import { FEED_LISTEN, SHARED, STRICT_LEVEL, text, toggle } from '../common/flags.ts';
+import { FEED_LISTEN, SHARED, text, toggle } from '../common/flags.ts';
 import { moveCommand, nameFlag, selectionFlags, statusCommand } from '../delivery/delivery-flags.ts';
 
 export const RUN = command('run <name>', 'Publish each transaction to a broker, at least once, until stopped', {
@@ -22,7 +22,6 @@ export const RUN = command('run <name>', 'Publish each transaction to a broker, 
   'tls-first': toggle("NATS: start TLS before the server's greeting, as handshake_first requires"),
   'allow-plaintext': toggle('Connect without TLS to a broker on a host other than loopback'),
   listen: FEED_LISTEN,
-  ...STRICT_LEVEL,
 })
   .example('$0 publish run events --from beginning --to kafka://a:9092,b:9092 --topic ledger', '')
   .example('$0 publish run events --from beginning --to nats://a:4222 --stream LEDGER', '')

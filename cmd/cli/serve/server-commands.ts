@@ -1,7 +1,7 @@
 // Declares `serve`, `dev` and `demo`, and their flags.
 
 import { type ArgumentsOf, command } from '../common/declaration.ts';
-import { CONSOLE_TIME_ZONE, OUTPUT, STRICT_LEVEL, text, toggle } from '../common/flags.ts';
+import { CONSOLE_TIME_ZONE, OUTPUT, text, toggle } from '../common/flags.ts';
 
 export const SERVE = command('serve', 'Run one node from its configuration file', {
   config: { ...text('Configuration file of the node; docs/reference/configuration.md lists its keys'), demandOption: true },
@@ -25,11 +25,10 @@ export const DEV = command('dev', 'Run a cluster of real processes on this machi
   restart: toggle('Restart a node that exits unexpectedly'),
   tls: toggle('Create certificates and require mutual TLS'),
   memory: toggle('For tests: run one node in memory, on free ports, until the parent exits or a piped input ends'),
-  ...STRICT_LEVEL,
   'take-orders': { type: 'boolean', default: false, hidden: true },
   output: OUTPUT,
   'time-zone': CONSOLE_TIME_ZONE,
-}).example('$0 dev --strict-level 3', 'the HTTP API refuses likely mistakes');
+});
 export type DevArguments = ArgumentsOf<typeof DEV>;
 
 export const DEMO = command('demo', 'Move money through three nodes while they are killed, and check that none was lost', {

@@ -1,7 +1,7 @@
 // The declarations of `ledgerline webhook secret`, `run`, `status` and `move`.
 import { WEBHOOK } from '../../feeds/delivery/delivery-kind.ts';
 import { type ArgumentsOf, command } from '../common/declaration.ts';
-import { FEED_LISTEN, SHARED, STRICT_LEVEL, text, toggle } from '../common/flags.ts';
+import { FEED_LISTEN, SHARED, text, toggle } from '../common/flags.ts';
 import { moveCommand, nameFlag, selectionFlags, statusCommand } from '../delivery/delivery-flags.ts';
 
 export const SECRET = command('secret', 'Print a new signing secret', {}).example('$0 webhook secret > orders.secret', '');
@@ -15,7 +15,6 @@ export const RUN = command('run <name>', 'Post each transaction to a URL, at lea
   concurrency: { ...text('Unacknowledged events in each partition; above 1, they have no order'), default: '1' },
   'allow-http': toggle('Allow a URL without TLS on a host other than loopback'),
   listen: FEED_LISTEN,
-  ...STRICT_LEVEL,
 }).example('$0 webhook run orders --to https://orders.example.com/ledger --secret-file orders.secret --from now', '');
 export type RunArguments = ArgumentsOf<typeof RUN>;
 

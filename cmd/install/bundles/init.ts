@@ -85,7 +85,7 @@ export async function initSite(args: {
   if (isRestoring(site) && !isPaused(site)) notes.push(NOT_PAUSED);
   if (site.restore?.drill) notes.push('This is a drill: it marks nothing, and starts no mirror, webhook or publisher');
   if (before.cluster !== undefined && !before.isDrill) notes.push(...notesOn(site, before.cluster));
-  return { json: { out, machines, issued, expires }, text, notes };
+  return { json: { out, machines, issued, expires }, text, notes: [...site.notices, ...(config.notices ?? []), ...notes] };
 }
 
 function pauseSteps(site: Site): string[] {
@@ -184,7 +184,6 @@ async function writeOperatorFiles(out: string, services: readonly Service[], { s
     TLS_CERTIFICATE: join(out, 'certs/operator.crt'),
     TLS_KEY: join(out, 'certs/operator.key'),
     GATEWAY_TOKENS: join(out, 'secrets/tokens.txt'),
-    STRICT_LEVEL: String(site.strictLevel),
   };
   const lines = Object.entries(variables).map(([name, value]) => `export LEDGERLINE_${name}=${shellLine([value])}\n`);
   await replaceFile(join(out, 'operator.env'), lines.join(''));

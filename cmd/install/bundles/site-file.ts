@@ -10,6 +10,7 @@ import { adviceForKey, causesIn, lookalikesIn } from '../../server/config-causes
 import { issueText, parseDocument } from '../../server/config-document.ts';
 import { isCertificateName } from '../../shared/certs-directory.ts';
 import { CommandError, EXIT } from '../../shared/exit.ts';
+import { RETIRED_SITE_KEYS, removeRetiredKeys } from '../../shared/retired-names.ts';
 import { decodeText } from '../../shared/text-encoding.ts';
 
 /** The entries of the output directory other than bundles. */
@@ -87,7 +88,6 @@ const schema = z.strictObject({
       formerKeyFiles: z.array(line).default([]),
     })
     .refine(({ enabled, url }) => enabled === (url !== undefined), 'expected either url or enabled: false'),
-  strictLevel: z.literal([0, 1, 2, 3]).default(2),
   gateway: z
     .strictObject({
       machines,
@@ -126,7 +126,11 @@ const schema = z.strictObject({
     .optional(),
 });
 
-export type Site = z.infer<typeof schema> & { readonly file: string };
+export type Site = z.infer<typeof schema> & {
+  readonly file: string;
+  /** Of the retired keys with an unsafe value. */
+  readonly notices: readonly string[];
+};
 
 /** The order assigns the metrics ports, so a new kind of feed belongs at the end. */
 export function feedsOf({ mirrors, webhooks, publishers }: Site): [name: string, feed: z.infer<typeof feed>][] {
@@ -156,6 +160,7 @@ export function parseSite(text: string, file: string): Site {
   } catch (error) {
     throw invalid([messageOf(error)]);
   }
+  const notices = removeRetiredKeys(document, RETIRED_SITE_KEYS).map((notice) => `${file}: ${notice}`);
   const { data, error } = schema.safeParse(document);
   if (error !== undefined) throw invalid(error.issues.flatMap((issue) => problemsOf(issue, { file, document })));
   const { hosts, removed, clients, mirrors, webhooks, publishers } = data;
@@ -167,7 +172,7 @@ export function parseSite(text: string, file: string): Site {
       throw siteError(`${file}: the name ${repeated} is reserved or used twice`, 'give each node, client and feed its own name');
   }
   // The feeds of a drill would write to the databases, receivers and brokers of production.
-  return { ...data, ...(data.restore?.drill && { mirrors: {}, webhooks: {}, publishers: {} }), file };
+  return { ...data, ...(data.restore?.drill && { mirrors: {}, webhooks: {}, publishers: {} }), file, notices };
 }
 
 function problemsOf(issue: z.core.$ZodIssue, { file, document }: { readonly file: string; readonly document: unknown }): string[] {

@@ -236,7 +236,7 @@ function keyFiles({ secret }: Inputs, { directory, name }: { directory: string; 
 }
 
 function clientEnvironment(site: Site, variables: Texts): string {
-  return environment({ LEDGERLINE_URL: urlOf(site), LEDGERLINE_STRICT_LEVEL: String(site.strictLevel), ...variables });
+  return environment({ LEDGERLINE_URL: urlOf(site), ...variables });
 }
 
 /** systemd and the shell read this quoting alike. */

@@ -166,7 +166,6 @@ securityContext:
 - { name: LEDGERLINE_TLS_CA, value: /etc/ledgerline/certs/ca.crt }
 - { name: LEDGERLINE_TLS_CERTIFICATE, value: /etc/ledgerline/certs/tls.crt }
 - { name: LEDGERLINE_TLS_KEY, value: /etc/ledgerline/certs/tls.key }
-- { name: LEDGERLINE_STRICT_LEVEL, value: {{ ternary .Values.strictLevel 2 (hasKey .Values "strictLevel") | quote }} }
 {{- end }}
 
 {{- define "ledgerline.clientMounts" -}}

@@ -37,9 +37,6 @@
 {{- if and .Values.tls.replaceCa (not (include "ledgerline.builtInCa" .)) }}
 {{- fail "tls.replaceCa needs the built-in CA: for your own, see docs/operating/tls.md#certificate-rotation" }}
 {{- end }}
-{{- if and .Values.fromManifests (not (hasKey .Values "strictLevel")) }}
-{{- fail "with fromManifests, set strictLevel to the level of the existing gateways, which is 0 unless you raised it" }}
-{{- end }}
 {{- if and (not (dig "create" true .Values.serviceAccount)) (eq (include "ledgerline.serviceAccount" .) (quote $name)) }}
 {{- fail (printf "with serviceAccount.create=false, set serviceAccount.name to an account other than %s, which an upgrade would delete" $name) }}
 {{- end }}

@@ -39,7 +39,7 @@ before(async () => {
   await shared.clock.advance(RUN_AT - SET_UP_AT);
   const path = join(await temporaryDirectory(cleanups), 'tokens.txt');
   for (const role of ['admin', 'scoped'] as const) tokens.set(role, await createToken(path, { name: role, role }));
-  client = new HttpClient((await startGateway(cleanups, shared.url, { args: ['--strict-level', '3', '--tokens', path] })).http);
+  client = new HttpClient((await startGateway(cleanups, shared.url, { args: ['--tokens', path] })).http);
 });
 after(() => cleanups.run());
 

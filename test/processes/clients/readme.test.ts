@@ -16,7 +16,7 @@ async function startBank(context: TestContext) {
   await accounts.transfer({ key: 'deposit', from: 'bank', to: 'alice', amount: 5000n });
   const tokens = await file('', 'tokens.txt');
   const tokenFile = await file(await createToken(tokens, { name: 'shop', role: 'writer' }), 'token');
-  const { http } = await startGateway(context, testing.url, { args: ['--tokens', tokens, '--strict-level', '3'] });
+  const { http } = await startGateway(context, testing.url, { args: ['--tokens', tokens] });
   return { accounts, file, http, tokenFile, project: dirname(tokens) };
 }
 

@@ -209,7 +209,7 @@ test('a port in use is an error for the gateway, and makes dev choose another', 
   const [basePort = 0] = await freePorts(1);
   const options = { directory: await temporaryDirectory(t), nodes: 1, partitions: 1, basePort };
   const urlOfDev = async (): Promise<string> => {
-    const started = await startDevGateway(cluster.url, options, { strictLevel: 0 });
+    const started = await startDevGateway(cluster.url, options, {});
     await started.close();
     return started.described.http;
   };

@@ -10,11 +10,11 @@ import { startIssuer } from '../../support/issuer.ts';
 import { yamlIn } from '../../support/page.ts';
 import { temporaryDirectory } from '../../support/processes.ts';
 
-test('the command needs its issuers file, serves a JWT at its strict level, and stops cleanly', async (t) => {
+test('the command needs its issuers file, serves a JWT, and stops cleanly', async (t) => {
   await using memory = await memoryLedger();
   const issuer = await startIssuer(t);
   const file = join(await temporaryDirectory(t), 'issuers.yaml');
-  const start = () => startGateway(t, memory.url, { args: ['--issuers', file], env: { LEDGERLINE_STRICT_LEVEL: '2' } });
+  const start = () => startGateway(t, memory.url, { args: ['--issuers', file] });
   await assert.rejects(start(), /issuers.yaml: cannot be read/);
   await writeFile(file, JSON.stringify({ staff: { ...yamlIn('docs/operating/sign-in.md').staff, issuer: issuer.url } }));
   const gateway = await start();

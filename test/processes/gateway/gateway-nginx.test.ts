@@ -1,4 +1,4 @@
-// Runs a strict gateway behind nginx, with the configuration of docs/operating/gateway.md.
+// Runs a gateway behind nginx, with the configuration of docs/operating/gateway.md.
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { join } from 'node:path';
@@ -17,7 +17,7 @@ test('behind the documented nginx configuration, ids and keys arrive unaltered',
   const cluster = await startCluster(context, { nodes: 1 });
   const tokens = join(await temporaryDirectory(context), 'tokens.txt');
   const token = await createToken(tokens, { name: 'shop', role: 'admin' });
-  const args = ['--behind-tls-proxy', '--tokens', tokens, '--allow-host', 'pay.example', '--strict', '--timeout', `${READY_MS}ms`];
+  const args = ['--behind-tls-proxy', '--tokens', tokens, '--allow-host', 'pay.example', '--timeout', `${READY_MS}ms`];
   const gateway = await startGateway(context, cluster, { args });
   const documented = blockIn('docs/operating/gateway.md', 'nginx');
   const decoding = `location /decoding/ { proxy_pass ${gateway.http}/; }`;

@@ -32,10 +32,10 @@ async function follow(section: string, changes: object, only = /^/): Promise<voi
   await shell(commands.map((command) => command.replace(omitted, '').replace(/\bledger\b/g, 'ledgerline')));
 }
 
-/** Pays with the original token and CA. Only strict level 0 accepts the amount. */
+/** Pays with the original token and CA. */
 function payThrough(host: string): Promise<string> {
   const headers = [`Authorization: Bearer ${token}`, `Idempotency-Key: ${host}`, 'Content-Type: application/json'];
-  const request = [...headers.flatMap((header) => ['-H', header]), '-d', '{"from": "bank", "to": "shop", "amount": 1.00}'];
+  const request = [...headers.flatMap((header) => ['-H', header]), '-d', '{"from": "bank", "to": "shop", "amount": 1}'];
   return run('curl', [
     '-sS',
     '--fail-with-body',

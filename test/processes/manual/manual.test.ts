@@ -26,7 +26,7 @@ test('http-api.md: each write takes effect once, and payments are found by key a
   const deposit = { from: 'bank', to: 'alice', amount: 2500n };
   for (const customer of ['41', '42']) await accounts.transfer({ key: `deposit-${customer}`, ...deposit, tags: { order: '17', customer } });
   await accounts.hold({ key: 'auth-7', from: 'alice', to: 'shop', amount: 2000n });
-  const { http } = await startGateway(context, testing.url, { args: ['--strict-level', '3', '--timeout', '60s'] });
+  const { http } = await startGateway(context, testing.url, { args: ['--timeout', '60s'] });
   const shell = await OperatorShell.open(context, { url: testing.url });
   const curl = async (command: string) => JSON.parse((await shell.run(command, { values: { 'http://127.0.0.1:7400': http } })).out);
 

@@ -95,7 +95,7 @@ function read(name: string): string {
 }
 
 async function startDev(scope: CleanupScope): Promise<Dev> {
-  const child = startCommand(['dev', '--strict-level', '3', '--tls', '--nodes', '1', '--base-port', '0', '-o', 'json']);
+  const child = startCommand(['dev', '--tls', '--nodes', '1', '--base-port', '0', '-o', 'json']);
   scope.after(async () => void (child.kill('SIGINT') && (await exitOf(child))));
   return JSON.parse(await firstLine(child)) as Dev;
 }

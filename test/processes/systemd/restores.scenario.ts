@@ -105,7 +105,7 @@ async function resubmit(key: string, { path, body }: { path: string; body: objec
 step(`a site of ${RELEASED} is restored with the values of that release, and does not pause`, async () => {
   await removeSite();
   await installPackage(RELEASED);
-  edit({ ...yamlIn(INSTALL), ...feeds, strictLevel: 2, archive: archiveAt('first') });
+  edit({ ...yamlIn(INSTALL), ...feeds, archive: archiveAt('first') });
   await shell.run(`PATH="$RIG_DIR/ledgerline-${RELEASED}/bin:$PATH"; ${INIT}`);
   await onAll(INSTALL_ALL);
   await addService();

@@ -126,7 +126,7 @@ describe('a webhook on PostgreSQL', { skip: needs('PostgreSQL') }, () => {
       '--account merchants:*',
       '--caller m*',
     ])
-      assert.ok((await run(`${filter} --strict-level 2`).exits(2)).includes(filter.replace(/^\S+ /, '')), filter);
+      assert.ok((await run(`${filter}`).exits(2)).includes(filter.replace(/^\S+ /, '')), filter);
     assert.match((await status()).err, /NOT_FOUND/);
     const warned = spawn('--type transaction.committed --account merchants:*');
     await warned.logs(LIVE);
@@ -359,7 +359,7 @@ describe('a webhook on PostgreSQL', { skip: needs('PostgreSQL') }, () => {
     await deliver(spawn('', [NEWER_NODE]));
     env.LEDGERLINE_DATABASE = urlOf(postgres);
     await spawn('--from now').exits(2, /has the checkpoint file (\S+), but .*\n.*`--database \1`/);
-    await spawn('--from now --database other.db --strict-level 2', [NEWER_NODE]).exits(2, /has the checkpoint file/);
+    await spawn('--from now --database other.db', [NEWER_NODE]).exits(2, /has the checkpoint file/);
     await deliver(spawn(`--from now --database ${file}`, [NEWER_NODE]));
 
     const options = { cwd: directory, env: { ...env, LEDGERLINE_DATABASE: '' } };

@@ -110,7 +110,7 @@ describe('a webhook on a cluster', { skip: needs('PostgreSQL') }, () => {
     for (const [name, outside] of Object.entries({ shop: ['buyer', 'merchants:70'], operator: [] })) {
       const { receiver, spawn } = await webhook(`prefixes_${name}`);
       const prefixes = ['buyer', 'merchants:', 'merchants:7', 'merchants:70'].map((prefix) => `--account-prefix ${prefix}`);
-      const instance = spawn(`${site.as(name)} --partition 1 --strict-level 2 ${prefixes.join(' ')}`);
+      const instance = spawn(`${site.as(name)} --partition 1 ${prefixes.join(' ')}`);
       await receiver.receives(1);
       await instance.stop();
       assert.deepEqual(instance.err.match(/(?<="webhook-prefix-outside-grant","prefix":")[^"]+/g) ?? [], outside);
@@ -122,7 +122,7 @@ describe('a webhook on a cluster', { skip: needs('PostgreSQL') }, () => {
     const grant = (key: string, read: string[]) => admin.accounts().grant({ key, name: 'rival', read });
     await grant('rival', ['merchants:8', 'buyer']);
     const { receiver, run, move, status, followHint } = await webhook('tenants');
-    const flags = (name: string) => `${as(name)} --partition 1 --strict-level 2`;
+    const flags = (name: string) => `${as(name)} --partition 1`;
     await run(`${flags('rival')} --tag card=hidden`).exits(2, /card/);
     const shop = run(flags('shop'));
     const paid = await pay(cards, 'tenant');
@@ -155,7 +155,7 @@ describe('a webhook on a cluster', { skip: needs('PostgreSQL') }, () => {
     const second = admin.accounts({ partition: 2 });
     await second.grant({ key: 'rival', name: 'rival', read: ['a', 'b'] });
     const { receiver, run, move, status } = await webhook('partial');
-    const flags = `${as('rival')} --strict-level 2`;
+    const flags = `${as('rival')}`;
     const instance = run(flags);
     const paid = await pay(cards, 'partial', { to: 'merchants:8' });
     await receiver.receives(paid);

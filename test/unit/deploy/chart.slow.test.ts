@@ -120,7 +120,6 @@ describe('the rendered chart', { skip: needs('Helm') }, () => {
       [{ gateway: { ingress: { enabled: true } } }, /add it to gateway.hosts/],
       [{ replicas: 2 }, /at least 3/],
       [{ fullnameOverride: 'a'.repeat(31) }, /at most 30/],
-      [{ fromManifests: true }, /set strictLevel/],
       [{ tls: { issuerRef: { name: 'ca' }, existingSecrets: true } }, /only one of/],
       [{ tls: { revoke: { shop: 'leaked' }, existingSecrets: true } }, /needs the built-in CA/],
       [{ tls: { replaceCa: { reason: 'leaked', step: 1 }, existingSecrets: true } }, /needs the built-in CA/],
@@ -253,11 +252,7 @@ describe('the rendered chart', { skip: needs('Helm') }, () => {
     assert.notDeepEqual(templateOf({ config: {} }), template);
   });
 
-  test('gives a new installation level 2 and hidden tags, and a moved one neither', () => {
-    const levelsOf = (manifests: Manifest[]) =>
-      manifests.filter(({ kind }) => kind === 'Deployment').map((one) => environmentOf(one).LEDGERLINE_STRICT_LEVEL);
-    const byDefault = render({ ...FULL, strictLevel: undefined });
-    assert.deepEqual([byDefault, releases.full, releases.moved].map(levelsOf), [['2', '2', '2', '2'], ['3', '3', '3', '3'], ['0']]);
+  test('gives a new installation hidden tags, but not a moved one', () => {
     assert.equal(environmentOf(find(releases.full, 'StatefulSet/ledger')).LEDGERLINE_HIDE_COMPACTED_TAGS, 'true');
     assert.equal(environmentOf(find(releases.moved, 'StatefulSet/ledgerline')).LEDGERLINE_HIDE_COMPACTED_TAGS, undefined);
   });

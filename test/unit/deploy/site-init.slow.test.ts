@@ -52,7 +52,6 @@ test('the product accepts every configuration and command line of the example', 
       /^ExecStart=ledgerline (.*)/m.exec(readFileSync(`${etc}/systemd/system/ledgerline-${unit}.service`, 'utf8')) ?? [];
     const args = expand(join(etc, file), words);
     await assert.rejects(async () => parser({ args, context: { env: {} } } as unknown as CommandHost).parseAsync(args), ParsedCommand);
-    if (unit !== 'verify') assert.deepEqual(expand(join(etc, file), '$LEDGERLINE_STRICT_LEVEL'), ['3']);
   }
   assert.deepEqual(expand(path('site/n1/etc/ledgerline/environment'), '$AWS_ACCESS_KEY_ID $AWS_SECRET_ACCESS_KEY'), ['id', 'a$b"c#\\']);
   const gateway = new X509Certificate(readFileSync(path('site/edge/etc/ledgerline-gateway/gateway.crt')));

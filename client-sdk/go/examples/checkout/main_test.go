@@ -16,7 +16,7 @@ import (
 
 func TestCheckout(t *testing.T) {
 	ctx := context.Background()
-	ledger := ledgerlinetest.New(t, &ledgerlinetest.Config{StrictLevel: 3})
+	ledger := ledgerlinetest.New(t, nil)
 	handler, err := newHandler(ctx, ledger.Client)
 	if err != nil {
 		t.Fatal(err)
@@ -50,7 +50,7 @@ func TestCheckout(t *testing.T) {
 
 func TestProductionSettings(t *testing.T) {
 	ctx := context.Background()
-	ledger := ledgerlinetest.New(t, &ledgerlinetest.Config{StrictLevel: 3})
+	ledger := ledgerlinetest.New(t, nil)
 	var failure *ledgerline.Error
 	_, err := ledger.Client.Release(ctx, "order-undefined", ledgerline.Release{Hold: "h"})
 	if !errors.As(err, &failure) || failure.Code != "INVALID" {

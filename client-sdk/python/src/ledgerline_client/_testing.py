@@ -1,19 +1,36 @@
 """Runs `ledgerline dev --memory` for unit tests, and controls it through its standard input."""
 
 import json
+import logging
 import os
 import shutil
 import subprocess
 import threading
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from datetime import datetime, timedelta
+from functools import cache
 from typing import Any
 
 from ._values import decode_time
 
 _REPLY_SECONDS_MAX = 60
 _EXIT_SECONDS_MAX = 10
+_RETIRED = {"strict_level": (0, 1, 2)}
+"""The arguments that are accepted and ignored, each with the values that asked for an unsafe behaviour."""
+
+
+def _ignore_retired(arguments: Mapping[str, object]) -> None:
+    for name, value in arguments.items():
+        if name not in _RETIRED:
+            raise TypeError(f"TestLedger() got an unexpected keyword argument {name!r}")
+        if value in _RETIRED[name]:
+            _report_no_effect(name)
+
+
+@cache
+def _report_no_effect(name: str) -> None:
+    logging.getLogger("ledgerline_client").warning("%s has no effect: the safe behaviour always applies", name)
 
 
 class TestLedger:
@@ -21,23 +38,19 @@ class TestLedger:
 
     Args:
         partitions: The number of partitions.
-        strict_level: The gateway's `--strict-level`. Default: `$LEDGERLINE_STRICT_LEVEL`, or else 0.
         command: Such as `["npx", "ledgerline"]`. Default: `$LEDGERLINE_BIN`, or else `ledgerline` on the `PATH`.
     """
 
     __test__ = False  # Otherwise pytest collects the class.
 
-    def __init__(
-        self, *, partitions: int = 1, strict_level: int | None = None, command: Sequence[str] | None = None
-    ) -> None:
+    def __init__(self, *, partitions: int = 1, command: Sequence[str] | None = None, **retired: object) -> None:
+        _ignore_retired(retired)
         command = command or os.environ.get("LEDGERLINE_BIN") or "ledgerline"
         name, *arguments = [command] if isinstance(command, str) else command
         program = shutil.which(name)
         if program is None:
             raise FileNotFoundError(f"cannot run {name}: install the npm package `ledgerline`, or set LEDGERLINE_BIN")
         arguments += ["dev", "--memory", "-o", "json", "--partitions", str(partitions)]
-        if strict_level is not None:
-            arguments += ["--strict-level", str(strict_level)]
         self._lock = threading.Lock()
         self._process = subprocess.Popen(
             [program, *arguments], stdin=subprocess.PIPE, stdout=subprocess.PIPE, bufsize=0

@@ -37,11 +37,11 @@ const LEVEL_2 = [
   ].map((path) => [`${path}=${UNSET}`, '', undefined, /unset time/] as const),
 ] as const;
 
-async function serve(t: TestContext, flags: Readonly<Record<string, unknown>>, strictLevel?: 2) {
+async function serve(t: TestContext, flags: Readonly<Record<string, unknown>>) {
   const memory = await memoryLedger();
   await memory.ledger.accounts().open(['bank', 'shop'].map((id) => ({ id, asset: 'EUR/2', min: null })));
   const lines: string[] = [];
-  const settings = gatewaySettings(flags, {}, { url: memory.url, deadlineMs: 60_000 }, strictLevel);
+  const settings = gatewaySettings(flags, {}, { url: memory.url, deadlineMs: 60_000 });
   const log = pino({ level: 'warn' }, { write: (line: string) => void lines.push(line) });
   const gateway = await startGateway({ ...settings, listen: { host: '127.0.0.1', port: 0 } }, log);
   t.after(() => gateway.close(0).then(() => memory.close()));
@@ -89,7 +89,7 @@ test('each request of a connection is authenticated by its own token, which can 
 });
 
 test('level 2 refuses absent key parts, unset times, and a token that would be ignored', async (t) => {
-  const { send, statusWith } = await serve(t, {}, 2);
+  const { send, statusWith } = await serve(t, {});
   for (const [path, key, body, pattern] of LEVEL_2) {
     const { status, text } = await send(path, key, body);
     assert.equal(status, 400, path);
@@ -104,7 +104,7 @@ test('level 2 refuses absent key parts, unset times, and a token that would be i
 
 test('a refused retry warns of the earlier attempt, which can still be resolved, read and reversed', async (t) => {
   collectWarnings(t);
-  const { ledger, send } = await serve(t, {}, 2);
+  const { ledger, send } = await serve(t, {});
   const retries = [
     ['fee:null', PAY],
     [`fee:${{}}`, PAY],
@@ -118,28 +118,6 @@ test('a refused retry warns of the earlier attempt, which can still be resolved,
     assert.equal(JSON.parse((await send(`keys/-/resolve${query}`, '', {})).text).offset, offset, key);
     assert.equal(JSON.parse((await send(`account-transactions/-${query}`, '', undefined)).text).offset, offset, key);
     assert.equal((await send('reversals', `refund-${offset}`, { of: key })).status, 200, key);
-  }
-});
-
-test('--strict serves those requests, and logs each finding once, without the key', async (t) => {
-  const { send, statusWith, lines } = await serve(t, { strict: true });
-  for (const [path, key, body] of LEVEL_2) assert.equal((await send(path, key, body)).status, 200, path);
-  assert.equal(await statusWith(newToken()), 200);
-  const count = (text: string) => lines.filter((line) => line.includes('ambiguous-request') && line.includes(text)).length;
-  assert.deepEqual(['null or NaN', '`expiresAt`', 'checks none', 'fee:'].map(count), [1, 1, 1, 0]);
-});
-
-test('level 2 serves a key with an absent value of Python or Go, and logs it once', async (t) => {
-  for (const [at, key] of ['payout-None', 'payout:<nil>', 'nil_payout', 'payout-%!d(MISSING)'].entries()) {
-    const { send, lines } = await serve(t, { 'strict-level': '2' });
-    const pay = (one: string) =>
-      at % 2 === 0 ? send('transfers', one, PAY) : send('transfer-batches', '', { transfers: [{ ...PAY, key: one }] });
-    const warnings = () => lines.filter((line) => line.includes('LEDGERLINE_SUSPICIOUS_KEY'));
-    await pay('vanilla-Nonesuch-none-nil7-5%');
-    assert.deepEqual(warnings(), []);
-    for (const one of [key, `${key}:2`]) assert.match((await pay(one)).text, /"duplicate":false/);
-    assert.equal(warnings().length, 1, key);
-    assert.doesNotMatch(lines.join(), /payout/);
   }
 });
 

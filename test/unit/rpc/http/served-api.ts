@@ -46,7 +46,6 @@ export async function serveApi(memory: MemoryLedger, overrides: Partial<ApiConte
     authenticate,
     ledgerFor: () => memory.ledger,
     contactWith: () => 'leader' as const,
-    handleAmbiguity: () => undefined,
     deadlineMs: 60_000,
     requestsMax: 4_096,
     streamsMax: 8,

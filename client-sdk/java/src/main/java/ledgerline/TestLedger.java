@@ -13,11 +13,13 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** An empty ledger in memory, for unit tests. It runs {@code ledgerline dev --memory}, which exits with this JVM. */
 public final class TestLedger implements AutoCloseable {
   private static final long REPLY_SECONDS = 60;
   private static final long EXIT_SECONDS = 10;
+  private static final AtomicBoolean HAS_REPORTED_RETIRED = new AtomicBoolean();
 
   private final Process process;
   private final String url;
@@ -38,13 +40,18 @@ public final class TestLedger implements AutoCloseable {
     return start(partitions, defaultCommand());
   }
 
-  /** Sets the gateway's {@code --strict-level}, which otherwise is {@code LEDGERLINE_STRICT_LEVEL} or 0. */
-  public static TestLedger start(int partitions, int strictLevel) {
-    return start(partitions, strictLevel, defaultCommand());
+  /** Like {@link #start(int)}. The second argument is ignored. */
+  public static TestLedger start(int partitions, int retired) {
+    return start(partitions, retired, defaultCommand());
   }
 
-  public static TestLedger start(int partitions, int strictLevel, List<String> command) {
-    return launch(partitions, command, "--strict-level", Integer.toString(strictLevel));
+  /** Like {@link #start(int, List)}. The second argument is ignored. */
+  public static TestLedger start(int partitions, int retired, List<String> command) {
+    if (retired < 3 && !HAS_REPORTED_RETIRED.getAndSet(true)) {
+      System.getLogger("ledgerline")
+          .log(System.Logger.Level.WARNING, "the strict level has no effect: the safe behaviour always applies");
+    }
+    return launch(partitions, command);
   }
 
   /** Starts the ledger with a command such as {@code List.of("node_modules/.bin/ledgerline")}. */
@@ -57,10 +64,9 @@ public final class TestLedger implements AutoCloseable {
     return List.of(program.isEmpty() ? "ledgerline" : program);
   }
 
-  private static TestLedger launch(int partitions, List<String> command, String... flags) {
+  private static TestLedger launch(int partitions, List<String> command) {
     var words = new ArrayList<>(command);
     words.addAll(List.of("dev", "--memory", "-o", "json", "--partitions", Integer.toString(partitions)));
-    words.addAll(List.of(flags));
     Process process;
     try {
       process = new ProcessBuilder(words).redirectError(ProcessBuilder.Redirect.INHERIT).start();
