@@ -411,8 +411,8 @@ type Reversal struct {
 	// Posts every leg of the reversal with Force.
 	Force bool `json:"force"`
 
-	// What the payers get back together, above zero. Every other leg returns its proportion. Strict level 3 refuses
-	// it if an account of the original was credited and paid out more than it received.
+	// What the payers get back together, above zero. Every other leg returns its proportion. It is INVALID if an
+	// account of the original was credited and paid out more than it received.
 	Amount Part `json:"amount"`
 
 	// Instead of Amount: what each posted leg of the original returns, in their order. Not all may be zero.
@@ -602,8 +602,8 @@ type ReverseOperation struct {
 	// Posts every leg of the reversal with Force.
 	Force bool `json:"force"`
 
-	// What the payers get back together, above zero. Every other leg returns its proportion. Strict level 3 refuses
-	// it if an account of the original was credited and paid out more than it received.
+	// What the payers get back together, above zero. Every other leg returns its proportion. It is INVALID if an
+	// account of the original was credited and paid out more than it received.
 	Amount Part `json:"amount"`
 
 	// Instead of Amount: what each posted leg of the original returns, in their order. Not all may be zero.

@@ -340,7 +340,7 @@ const REVERSE: OperationDescription = {
       format: 5,
       type: 'amount',
       optional: true,
-      doc: 'What the payers get back together, above zero. Every other leg returns its proportion. Strict level 3 refuses it if an account of the original was credited and paid out more than it received.',
+      doc: 'What the payers get back together, above zero. Every other leg returns its proportion. It is INVALID if an account of the original was credited and paid out more than it received.',
     },
     amounts: {
       number: 4,

@@ -73,7 +73,7 @@ export { findFence, READ_ONLY_COLUMNS } from './stores/postgres-fence.ts';
 export { adoptAsSpace, RECORDS_TABLE, recordsTableOf } from './stores/postgres-records-table.ts';
 export { ONLY_SPACE } from './stores/space-name.ts';
 export { isTransientError as isTransientSqliteError } from './stores/sqlite-library.ts';
-export { isInvalidRefund, isToppedUpRefund, TOPPED_UP_HINT } from './submit/account-errors.ts';
+export { isInvalidRefund, specificRefundHint } from './submit/account-errors.ts';
 export { singleOperation } from './submit/account-input.ts';
 export { COMPACTED_ATTEMPT_HINT } from './submit/earlier-attempts.ts';
 export { OVERTAKING_CHANNEL } from './transact/key-queues.ts';

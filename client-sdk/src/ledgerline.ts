@@ -4,7 +4,6 @@
 import type { ClusterLimits } from '../protocol/types/common.ts';
 import type { LogEntry } from '../protocol/types/storage.ts';
 import { type AccountReaders, accountsPartition, LedgerAccounts } from './accounts/accounts.ts';
-import { originalLegs } from './accounts/original-legs.ts';
 import { ownTransaction } from './accounts/own-transaction.ts';
 import { clusterActivity } from './admin/activity.ts';
 import { transferLeadership } from './admin/leadership.ts';
@@ -110,10 +109,6 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
       readStored: async (key, offset, options) => {
         this.#checkOpen();
         return stored.read(key, offset, options);
-      },
-      legsOf: async (key, options) => {
-        this.#checkOpen();
-        return originalLegs(context, key, options);
       },
       lookup: (key, options) => this.lookup(key, { ...options, linearizable: true }),
       resolve: (key, options) => this.resolve(key, options),

@@ -137,6 +137,7 @@ const COMMANDS: readonly (readonly [string | RegExp, string])[] = [
   ['with `excess`', 'with `--excess`'],
   ['the `require` at the index in `operation`', 'the `--require` condition at the index in `leg`'],
   ['`reinstate: true`', '`--reinstate`'],
+  ['set `reinstate`', 'add `--reinstate`'],
   [/`amount`, `amounts` with .*, and `reinstate`/g, '`--amount`, `--leg N=AMOUNT` for each leg to refund, and `--reinstate`'],
   [/`amounts` with what each posted leg returns/g, '`--leg N=AMOUNT` for the amounts that the legs return'],
   ['`transaction`', '`ledgerline accounts transaction KEY`'],

@@ -58,3 +58,16 @@ export function cumulativeShares(legs: readonly SharedLeg[], refunded: bigint): 
     return share;
   });
 }
+
+/** Such an account pays with its own money, but does not count as a payer. A leg of zero credits nothing. */
+export function hasToppedUpPayer<Id>(legs: readonly { readonly from: Id; readonly to: Id; readonly amount: bigint }[]): boolean {
+  const unspent = new Map<Id, bigint>();
+  for (const { to, amount } of legs) if (amount > 0n) unspent.set(to, (unspent.get(to) ?? 0n) + amount);
+  for (const { from, amount } of legs) {
+    const left = unspent.get(from);
+    if (left === undefined) continue;
+    if (amount > left) return true;
+    unspent.set(from, left - amount);
+  }
+  return false;
+}

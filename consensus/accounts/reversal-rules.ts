@@ -1,7 +1,6 @@
 // The rules of reversals, partial refunds and reinstatements (docs/internals/refunds.md). No leg ever returns more than
 // it moved: every step starts from the remainders that the previous one logged.
 import type { LegPosting } from '#model/effects-layout.js';
-import { hasToppedUpPayer } from '#model/topped-up-payer.js';
 import type { Decline } from '../vocabulary/accounts.ts';
 import { assert } from '../vocabulary/assert.ts';
 import { legsIn, type Mutation, type ReversalStep, tagsIn } from '../vocabulary/effects.ts';
@@ -9,7 +8,7 @@ import type { Draft } from './draft.ts';
 import { checkOriginalKey, isDelegatedRefund, type Movement, movementBetween } from './grant-checks.ts';
 import { checkMovement } from './movement-checks.ts';
 import { NO_RIGHT, type OperationRules, type ProbeContext } from './operation-rules.ts';
-import { cumulativeShares, flowsForward, payersTotal, type SharedLeg } from './refund-shares.ts';
+import { cumulativeShares, flowsForward, hasToppedUpPayer, payersTotal, type SharedLeg } from './refund-shares.ts';
 import type { ReversalState } from './reversal-state.ts';
 import { declined, type Failure, isGone, LOOKUP_NEEDED, type OperationOf, type RuleContext, type Undecided } from './rule-context.ts';
 
@@ -51,9 +50,8 @@ function reverse(operation: Reverse, context: RuleContext): Failure | undefined 
   if (typeof original === 'string' || 'reason' in original) return original;
   const { legs, state } = original;
   if (!(operation.reinstate ? isReinstatable(original) : isReversible(original))) return declined('UNKNOWN_TRANSFER');
-  const invalid = checkDivisible(operation, legs);
+  const invalid = checkDivisible(operation, legs) ?? (context.isReplay ? undefined : checkIntent(operation, legs));
   if (invalid !== undefined) return invalid;
-  if (context.strictRefunds && operation.amount !== undefined && hasToppedUpPayer(legs)) return 'topped-up-payer';
   if (!state.isEmpty) return operation.reinstate ? reinstate(operation, original, context) : refund(operation, original, context);
   const last = legs.at(-1) as LegPosting;
   context.draft.attempts.push({ ...opposite(last, context.draft), amount: last.amount });
@@ -102,6 +100,12 @@ function checkDivisible({ amount, amounts }: Reverse, legs: readonly LegPosting[
   if (hasReversals(legs)) return 'mixed-original';
   if (amounts !== undefined) return amounts.length === legs.length ? undefined : 'wrong-amounts';
   return flowsForward(legs) ? undefined : 'circular-original';
+}
+
+/** Refuses the refunds whose effects differ from what their request suggests. */
+function checkIntent({ amount, reinstate }: Reverse, legs: readonly LegPosting[]): Undecided | undefined {
+  if (amount !== undefined && hasToppedUpPayer(legs)) return 'topped-up-payer';
+  return !reinstate && hasReversals(legs) ? 'contains-refund' : undefined;
 }
 
 function refund(operation: Reverse, original: Original, context: RuleContext): Failure | undefined {

@@ -41,7 +41,8 @@ export interface RuleContext {
   readonly effectiveAt?: number | undefined;
   /** The rights of the caller, if it is scoped. */
   readonly grant?: Grant | undefined;
-  readonly strictRefunds?: boolean | undefined;
+  /** The transaction was acknowledged before a restore, possibly by a release that refused fewer refunds. */
+  readonly isReplay?: boolean;
   /** The partition is paused after a restore, so no open hold counts as expired. */
   readonly isPaused?: boolean;
 }
@@ -67,6 +68,7 @@ export type DependentRefusal =
   | 'mixed-original'
   | 'circular-original'
   | 'topped-up-payer'
+  | 'contains-refund'
   | 'wrong-amounts'
   | 'too-many-refunded-legs'
   | 'too-many-refunds';

@@ -2,7 +2,7 @@
 
 import { equalBytes } from '#model/bytes.js';
 import { writePlainContent } from '#model/posted-columns.js';
-import { TOPPED_UP_PAYER } from '#model/topped-up-payer.js';
+import { CONTAINS_REFUND, TOPPED_UP_PAYER } from '#model/refund-refusals.js';
 import type { AccountTable } from '../accounts/account-table.ts';
 import { GRANTS_MAX } from '../accounts/grant.ts';
 import { PARTIAL_LEGS_MAX, PARTIAL_STEPS_MAX } from '../accounts/reversal-rules.ts';
@@ -65,13 +65,14 @@ export const DEPENDENT_REFUSALS: Readonly<Record<DependentRefusal, Refusal>> = {
   }),
   'mixed-original': refused({
     code: 'INVALID',
-    detail: 'the original contains a reversal, so it can only be reversed or reinstated whole: omit `amount` and `amounts`',
+    detail: 'the original contains a reversal, so it can only be undone whole: pass `reinstate` instead of `amount` or `amounts`',
   }),
   'circular-original': refused({
     code: 'INVALID',
     detail: 'the original credits an account after debiting it, so `amount` cannot be divided among its legs: pass `amounts`',
   }),
   'topped-up-payer': refused({ code: 'INVALID', detail: TOPPED_UP_PAYER }),
+  'contains-refund': refused({ code: 'INVALID', detail: CONTAINS_REFUND }),
   'wrong-amounts': refused({ code: 'INVALID', detail: '`amounts` needs exactly one entry for each posted leg of the original' }),
   'too-many-refunded-legs': refused({
     code: 'TOO_LARGE',

@@ -55,8 +55,6 @@ export interface AccountRequest {
   /** The value date and the tags, if the request has either. */
   readonly annotations?: { readonly effectiveAt: number | undefined; readonly tags: EncodedTags } | undefined;
   caller?: Caller | undefined;
-  /** See `SubmitRequest.strict_refunds` in client.proto. It is neither logged nor hashed. */
-  strictRefunds?: boolean;
   /** The key as the client sent it, for the void that records a decline. */
   readonly keyBytes: Uint8Array;
 }

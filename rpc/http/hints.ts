@@ -7,10 +7,9 @@ import {
   EARLIER_ATTEMPT,
   isInvalidRefund,
   isPauseError,
-  isToppedUpRefund,
   keyReusedHint,
   NEW_ATTEMPT,
-  TOPPED_UP_HINT,
+  specificRefundHint,
 } from '@ledgerline/client/internal';
 import type { Role } from '../roles.ts';
 
@@ -75,8 +74,7 @@ function declineAdvice(reason: AccountDeclineReason | undefined, partition: numb
 }
 
 export function invalidHint(error: LedgerlineError): string {
-  if (isToppedUpRefund(error)) return TOPPED_UP_HINT;
-  return isInvalidRefund(error) ? CORRECT_REFUND : CORRECT_REQUEST;
+  return specificRefundHint(error) ?? (isInvalidRefund(error) ? CORRECT_REFUND : CORRECT_REQUEST);
 }
 
 function generalHint(error: LedgerlineError, partition: number): string | undefined {

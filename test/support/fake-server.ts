@@ -107,6 +107,8 @@ export class FakeNode {
   omitsDigests = false;
   /** False for versions before 0.3.0. */
   acceptsPackedLegs = true;
+  /** False for versions before 0.7.0. */
+  checksRefunds = true;
   /** The first offset that is still in its log, and the index up to which it has no digests. */
   firstOffset = 1;
   digestsCompactedTo = 0;
@@ -378,6 +380,7 @@ export class FakeNode {
             leader: this.cluster.leader || undefined,
             results,
             acceptsPackedLegs: isFirst && this.acceptsPackedLegs,
+            strictRefunds: isFirst && this.checksRefunds,
           }),
       );
       isFirst = false;

@@ -30,14 +30,15 @@ export function isTarget({ reinstate }: OperationOf<'reverse'>, { legs, refunds,
 
 /** Whether the operation is `INVALID` because of the legs of its original. */
 export function isInvalidRefund(operation: Operation, originalOf: (key: string) => Version | undefined): boolean {
-  if (operation.kind !== 'reverse' || (operation.amount ?? operation.amounts) === undefined) return false;
+  if (operation.kind !== 'reverse' || operation.reinstate) return false;
   const original = originalOf(operation.of);
   if (original === undefined || !isTarget(operation, original)) return false;
   const { legs } = original;
   if (containsReversal(original)) return true;
-  if (operation.amounts !== undefined) return operation.amounts.length !== legs.length;
+  if (operation.amount === undefined) return operation.amounts !== undefined && operation.amounts.length !== legs.length;
   const moved = legs.filter(({ amount }) => amount > 0n);
-  return moved.some(({ to }, at) => moved.slice(0, at).some(({ from }) => from === to));
+  const total = (side: 'from' | 'to', id: string): bigint => sumOf(amountsOf(moved.filter((leg) => leg[side] === id)));
+  return moved.some(({ to }, at) => moved.slice(0, at).some(({ from }) => from === to) || total('from', to) > total('to', to));
 }
 
 /** The sum of those `amounts` that belong to the legs of payers. */

@@ -144,8 +144,8 @@ export interface AccountReverse {
   /** Posts every leg of the reversal with `force`. */
   readonly force?: boolean | undefined;
   /**
-   * What the payers get back together, above zero. Every other leg returns its proportion. Strict level 3 refuses it if
-   * an account of the original was credited and paid out more than it received.
+   * What the payers get back together, above zero. Every other leg returns its proportion. It is INVALID if an account
+   * of the original was credited and paid out more than it received.
    */
   readonly amount?: AccountAmount | undefined;
   /** Instead of `amount`: what each posted leg of the original returns, in their order. Not all may be zero. */

@@ -1,7 +1,7 @@
 // The errors of transactions with account operations: declines, and rejections that write nothing.
 
 import { FORMATS, formatOfRequest } from '../../model/formats.ts';
-import { TOPPED_UP_PAYER } from '../../model/topped-up-payer.ts';
+import { CONTAINS_REFUND, TOPPED_UP_PAYER } from '../../model/refund-refusals.ts';
 import type { WireRefusal } from '../../protocol/codec-parts.ts';
 import type { Writable } from '../../protocol/transaction.ts';
 import type { AccountDecline, AccountDeclineReason } from '../../protocol/types/account-effects.ts';
@@ -15,23 +15,29 @@ const AFTER_HOLD = "place a new hold, use `transfer`, or capture a late clearing
 
 const REFUND_HINT =
   'pass one of `amount`, `amounts` with an entry for each posted leg of the original, and `reinstate`, or none to return the rest. Keep the key';
-export const TOPPED_UP_HINT =
-  'pass `amounts` with what each posted leg returns (a scoped caller needs the rights `debit` and `credit` for that). Post top-ups in their own transaction';
+/** By the `detail` of a refusal. These hints suit every interface. */
+const SPECIFIC_REFUND_HINTS: ReadonlyMap<string, string> = new Map([
+  [
+    TOPPED_UP_PAYER,
+    'pass `amounts` with what each posted leg returns (a scoped caller needs the rights `debit` and `credit` for that). Keep the key',
+  ],
+  [CONTAINS_REFUND, 'set `reinstate`, which moves the same money and makes the payment refundable again. Keep the key'],
+]);
 /** Registered, because a process can have several copies of the SDK. */
 const INVALID_REFUND = Symbol.for('ledgerline.invalidRefund');
 
 /** The error for the amounts of a refund. It has a hidden mark, from which the gateway selects its own hint. */
 export function invalidRefund(message: string, details: ErrorDetails = {}): LedgerlineError {
-  const [value, hint] = message === TOPPED_UP_PAYER ? ['topped-up', TOPPED_UP_HINT] : ['amounts', REFUND_HINT];
-  return Object.defineProperty(new LedgerlineError('INVALID', message, { ...details, hint }), INVALID_REFUND, { value });
+  return Object.defineProperty(new LedgerlineError('INVALID', message, { ...details, hint: REFUND_HINT }), INVALID_REFUND, { value: true });
 }
 
 export function isInvalidRefund(error: LedgerlineError): boolean {
   return INVALID_REFUND in error;
 }
 
-export function isToppedUpRefund(error: LedgerlineError): boolean {
-  return Reflect.get(error, INVALID_REFUND) === 'topped-up';
+/** The hint of a refund that the leader has refused because it would move the wrong money. */
+export function specificRefundHint({ message }: { readonly message: string }): string | undefined {
+  return SPECIFIC_REFUND_HINTS.get(message);
 }
 
 const REASONS: Readonly<Record<AccountDeclineReason, Explain>> = {
@@ -168,7 +174,8 @@ export function maybeAccountRefusal(
     }
     case 'INVALID': {
       const message = detail ?? `refused: ${code}`;
-      if (message === TOPPED_UP_PAYER) return invalidRefund(message, details);
+      const hint = specificRefundHint({ message });
+      if (hint !== undefined) return new LedgerlineError(code, message, { ...details, hint });
       const isRefund = call.accountOperations?.some((one) => one.kind === 'reverse' && (one.amount ?? one.amounts) !== undefined);
       return isRefund ? invalidRefund(message, details) : new LedgerlineError(code, message, details);
     }

@@ -2,7 +2,6 @@
 // KEY_REUSED. The version of the type may differ, and older clients wrote payloads without removing the fields that the
 // schema strips. `transact` compares its `request` instead: see transact/first-answer.ts.
 
-import type { WireKey } from '../../protocol/messages.ts';
 import type { AccountEffects } from '../../protocol/types/account-effects.ts';
 import type {
   CallOptions,
@@ -35,8 +34,6 @@ export interface RetryCalls {
   transaction(key: KeyInput, options: KeyReadOptions): Promise<StoredTransaction | undefined>;
   /** Reads the transaction at `offset`, which holds `key`. */
   readStored(key: KeyInput | undefined, offset: number, options: KeyReadOptions): Promise<StoredTransaction | undefined>;
-  /** The legs that are committed under a key, or `undefined` if the key is unused. */
-  legsOf(key: WireKey, options: KeyReadOptions): Promise<AccountEffects['legs'] | undefined>;
   /** Must be linearizable. */
   lookup(key: KeyInput, options: CallOptions): Promise<LookupAnswer>;
   resolve(key: KeyInput, options: CallOptions): Promise<ResolveAnswer>;

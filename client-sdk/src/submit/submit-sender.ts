@@ -13,6 +13,7 @@ import { SendWindow } from './send-window.ts';
 import type { SubmitCall, SubmitMessage } from './submit-call.ts';
 import { SubmitQueue } from './submit-queue.ts';
 import { RESULT_TIMEOUT_MS, SLICE_CALLS, type SubmitResults, SubmitStream, type SubmitStreamEvents } from './submit-stream.ts';
+import { maybeFailUncheckedRefund } from './unchecked-refunds.ts';
 
 /**
  * The maximum transactions and bytes in flight; further calls are queued. This is half of a node's queue, so that one
@@ -31,7 +32,6 @@ const LONGEST_TIMEOUT_MS = 2 ** 31 - 1;
 export interface SubmitSenderOwner {
   readonly partition: number;
   readonly results: SubmitResults;
-  readonly refunds: { maybeHold(call: SubmitCall): boolean };
   /** Fails every call that has not completed. */
   failAll(code: ErrorCode, message: string, cause?: unknown): void;
 }
@@ -194,7 +194,7 @@ export class SubmitSender implements SubmitStreamEvents {
     while (hasCapacity(stream)) {
       const message = this.#window.isLimited ? this.#nextLimited(stream) : this.queue.next();
       if (message === undefined) return;
-      const sendable = stream.ignoresStrictRefunds ? this.queue.filter(message, (call) => !this.#owner.refunds.maybeHold(call)) : message;
+      const sendable = stream.ignoresStrictRefunds ? this.queue.filter(message, (call) => !maybeFailUncheckedRefund(call)) : message;
       if (sendable.calls.length === 0) continue;
       this.#window.beforeSend(stream);
       stream.send(sendable);
@@ -234,7 +234,7 @@ export class SubmitSender implements SubmitStreamEvents {
   }
 
   #openStream(connection: NodeConnection): void {
-    const { cluster, ticker, guards } = this.#context;
+    const { cluster, ticker } = this.#context;
     const { results } = this.#owner;
     const resultTimeoutMs = RESULT_TIMEOUT_MS * 2 ** Math.min(this.#timeoutDoublings, TIMEOUT_DOUBLINGS_MAX);
     const stream = new SubmitStream({
@@ -243,7 +243,6 @@ export class SubmitSender implements SubmitStreamEvents {
       connection,
       partition: this.#partition,
       resultTimeoutMs,
-      strictRefunds: guards.level >= 3,
       events: this,
       results,
     });

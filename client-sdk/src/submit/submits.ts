@@ -19,7 +19,6 @@ import { resolveEarlierAttempts } from './earlier-attempts.ts';
 import type { KeySearch } from './expired-key.ts';
 import type { InDoubtKeys } from './in-doubt-keys.ts';
 import type { CommitStatus } from './receipts.ts';
-import type { Completion } from './refund-guard.ts';
 import { type RetryCalls, submitIfKeyTaken } from './retries.ts';
 import { type RetryCheck, SubmitCall, type SubmitCallOptions } from './submit-call.ts';
 import { SubmitEvents } from './submit-events.ts';
@@ -41,10 +40,15 @@ export interface TransferOptions extends CallOptions {
   readonly receipts?: boolean | undefined;
 }
 
+interface Completion {
+  resolve(receipt: SubmitReceipt): void;
+  reject(error: unknown): void;
+}
+
 type Keyed = Pick<TransactOptions, 'key' | 'partition' | 'route'>;
 
 /** The dependencies that the client provides to `Submits`. */
-export interface SubmitsParts extends Pick<RetryCalls, 'get' | 'transaction' | 'readStored' | 'legsOf' | 'lookup' | 'resolve'> {
+export interface SubmitsParts extends Pick<RetryCalls, 'get' | 'transaction' | 'readStored' | 'lookup' | 'resolve'> {
   readonly search: KeySearch;
   limits(): Parameters<typeof checkInput>[2]['limits'];
   /** Throws CLOSED if the client is closed. */
@@ -77,7 +81,6 @@ export class Submits {
       isScoped: () => context.cluster.isScoped(),
       transaction: parts.transaction,
       readStored: parts.readStored,
-      legsOf: parts.legsOf,
       lookup: parts.lookup,
       resolve: parts.resolve,
     };
@@ -237,11 +240,7 @@ export class Submits {
     const checked = this.check(input, own?.wire);
     const { signal } = options;
     const deadlineMs = options.deadlineMs === undefined ? defaultDeadlineMs : checkDeadline(options.deadlineMs);
-    const { resolve, reject } = submitter.refunds.withWarning(completion, checked.fields.accountOperations, {
-      partition,
-      deadlineMs,
-      signal,
-    });
+    const { resolve, reject } = completion;
     const call = new SubmitCall({
       owner: submitter,
       partition,

@@ -4,7 +4,7 @@ import { type TestContext, test } from 'node:test';
 import { memoryLedger } from '@ledgerline/client/testing';
 import { startGateway } from '../../support/gateway.ts';
 import { commandInProcess } from '../../support/processes.ts';
-import { toppedUp, WALLETS } from '../../support/strict-refunds.ts';
+import { toppedUp, WALLETS } from '../../support/refused-refunds.ts';
 import { collectWarnings } from '../../support/warnings.ts';
 
 async function paidLedger(t: TestContext): Promise<string> {
@@ -41,7 +41,7 @@ test('a gateway at level 3 refuses the refund and every empty limit, and accepts
   for (const request of Object.entries(requests(undefined))) assert.match(await post(...request), /^20\d (?!.*"error")/);
 });
 
-test('the commands refuse the refund at level 3 and empty limits at every level, and accept omitted limits', async (t) => {
+test('the commands refuse the refund and empty limits, and accept omitted limits', async (t) => {
   const warnings = collectWarnings(t);
   const LEDGERLINE_URL = await paidLedger(t);
   const run = async (line: string, LEDGERLINE_STRICT_LEVEL = '') => {
@@ -62,10 +62,7 @@ test('the commands refuse the refund at level 3 and empty limits at every level,
   }
   assert.equal(warnings.length, 0);
   const refund = 'reverse pay --key refund --amount 1.00';
-  assert.match(await run(`${refund} --strict-level 3`), /^2 .*--leg/s);
-  assert.match(await run(`${refund} --require shop:status=open`, '3'), /^2 .*--leg/s);
-  for (const level of ['2', '3']) assert.match(await run(refund, level), /^0 /);
-  assert.equal(warnings.length, 1);
+  assert.match(await run(refund), /^2 .*--leg/s);
+  assert.match(await run(`${refund} --require shop:status=open`), /^2 .*--leg/s);
   assert.match(await run('reverse pay --key rest-null --strict-level 2'), /^2 /);
-  assert.match(await run('reverse pay --key rest-null', '2'), /^0 /);
 });

@@ -126,25 +126,6 @@ async function pasteRefunds({ ledger }: Cluster): Promise<void> {
   assert.deepEqual(await balancesOf(ledger, 'fay', 'books', 'books-fees'), [667n, 324n, 9n]);
 }
 
-/** Each call after the setup leaves the balances of the table. */
-async function pasteDispute({ ledger }: Cluster): Promise<void> {
-  const accounts = ledger.accounts();
-  const [setup, ...paragraphs] = examplesOf('reference/refunds.md', 1)[0]?.split('\n\n') ?? [];
-  await run(setup, { ledger });
-  const rows: string[] = [];
-  for (const call of paragraphs.join('\n').split(/^(?=await)/m)) {
-    await run(call, { ledger, accounts });
-    const figures = [...(await balancesOf(ledger, 'gus', 'deli', 'deli-fees')), (await accounts.transaction('sale'))?.reversible];
-    rows.push(`| \`${/key: '(\w+)'/.exec(call)?.[1]}\` | ${figures.join(' | ')} |`);
-  }
-  assert.deepEqual(
-    rows,
-    readPage('docs/reference/refunds.md')
-      .replace(/ +/g, ' ')
-      .match(/^\| `\w+` [\d |]+$/gm),
-  );
-}
-
 const pasteRecipe = ({ ledger }: Cluster) => run(blockIn('docs/recipes/partial-refund.md', 'js'), { ledger });
 const pasteConcepts = ({ ledger }: Cluster) => run(examplesOf('concepts.md', 2).join(''), { ledger });
 
@@ -167,12 +148,11 @@ async function pasteTutorial({ ledger, url }: Cluster): Promise<void> {
   }
 }
 
-const PASTED = [pasteTutorial, pasteConcepts, pasteRefunds, pasteDispute, pasteRecipe];
+const PASTED = [pasteTutorial, pasteConcepts, pasteRefunds, pasteRecipe];
 
 // The last two cases run every pair of examples in both orders.
 for (const [name, examples] of Object.entries({
   'the example of docs/refunds.md leaves only the failed refund with the shop': [pasteRefunds],
-  'each call of the dispute in docs/reference/refunds.md leaves the balances of its table': [pasteDispute],
   'the first example of the partial refund recipe prints what it shows': [pasteRecipe],
   'the tutorial and the examples of concepts and refunds work on one cluster': PASTED,
   'the tutorial and the examples of concepts and refunds work in reverse order': PASTED.toReversed(),

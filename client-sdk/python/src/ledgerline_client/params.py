@@ -522,8 +522,8 @@ class ReversalRequest(_ReversalRequest, total=False):
     force: bool | None
     """Posts every leg of the reversal with `force`."""
     amount: int
-    """What the payers get back together, above zero. Every other leg returns its proportion. Strict level 3 refuses
-    it if an account of the original was credited and paid out more than it received."""
+    """What the payers get back together, above zero. Every other leg returns its proportion. It is INVALID if an
+    account of the original was credited and paid out more than it received."""
     amounts: Sequence[int]
     """Instead of `amount`: what each posted leg of the original returns, in their order. Not all may be zero."""
     reinstate: bool | None
@@ -734,8 +734,8 @@ class ReverseOperation(_ReverseOperation, total=False):
     force: bool | None
     """Posts every leg of the reversal with `force`."""
     amount: int
-    """What the payers get back together, above zero. Every other leg returns its proportion. Strict level 3 refuses
-    it if an account of the original was credited and paid out more than it received."""
+    """What the payers get back together, above zero. Every other leg returns its proportion. It is INVALID if an
+    account of the original was credited and paid out more than it received."""
     amounts: Sequence[int]
     """Instead of `amount`: what each posted leg of the original returns, in their order. Not all may be zero."""
     reinstate: bool | None

@@ -1,11 +1,9 @@
-// Refunds after a top-up, and empty limits: level 3 refuses them, and lower levels warn once. A refund of 2.00 once
-// returned 10.00, and `keep: undefined` paid out an overdraft.
+// Empty limits: level 3 refuses them, and lower levels warn once.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { memoryLedger } from '@ledgerline/client/testing';
-import { hasToppedUpPayer } from '#model/topped-up-payer.js';
 import { limitsMoney, OPERATION_FIELDS } from '#protocol';
-import { checkStrictRefunds, toppedUp, WALLETS } from '../../../support/strict-refunds.ts';
+import { WALLETS } from '../../../support/refused-refunds.ts';
 import { collectWarnings } from '../../../support/warnings.ts';
 
 const PAY = { from: 'bank', to: 'shop', amount: 1n };
@@ -31,30 +29,6 @@ const CASES: readonly Case[] = [
   }),
   ['require', 'balance.gte', { account: 'shop', balance: { gte: undefined, lte: 9n } }],
 ];
-
-test('the credits and debits of an account count together', () => {
-  const legs = (last: bigint) => [...toppedUp('').legs, ...toppedUp('', last).legs];
-  assert.deepEqual([1799n, 1800n].map(legs).map(hasToppedUpPayer), [true, false]);
-});
-
-test('level 3 refuses a refund by amount after a top-up in every call, except a retry', async (t) => {
-  collectWarnings(t);
-  await using testing = await memoryLedger({ strict: 3, partitions: 2 });
-  await checkStrictRefunds(testing.url);
-  await assert.rejects(testing.ledger.accounts().reverse({ key: 'a', of: 'unknown', amount: 1n }), { reason: 'UNKNOWN_TRANSFER' });
-});
-
-test('level 2 makes that refund, and warns once before it resolves', async (t) => {
-  const warnings = collectWarnings(t);
-  await using testing = await memoryLedger({ strict: 2 });
-  const accounts = testing.ledger.accounts();
-  await accounts.open(WALLETS);
-  await accounts.transferMany([toppedUp('covered', 1000n), toppedUp('pay')]);
-  await accounts.reverse({ key: 'a', of: 'covered', amount: 100n });
-  assert.equal(warnings.length, 0);
-  for (const key of ['b', 'c']) assert.equal((await accounts.reverse({ key, of: 'pay', amount: 100n })).legs?.[0]?.amount, 500n);
-  assert.match(warnings.join('\n'), /^an account of the original .* `amounts`.*$/);
-});
 
 test('level 3 refuses every undefined limit in every call, and writes nothing', async () => {
   const names = 'sources atLeast min max min max atLeast amount amount amounts status balance available heldDebits heldCredits';

@@ -42,7 +42,8 @@ test('`reverseKeys` allow a refund of an amount or the rest, and nothing that ca
   const { legs, balances } = await support.reverse({ key, of, amount: 500n });
   assert.deepEqual([legs?.map(({ amount }) => amount), balances], [[15n, 500n], {}]);
   await grant({ debit: ['*'], credit: ['*'] });
-  for (const [at, input] of taking.entries()) await support.reverse({ key: `support:taking-${at}`, ...input });
+  for (const [at, input] of taking.entries())
+    await support.reverse({ key: `support:taking-${at}`, ...input, ...(input.of === 'shop:pay:mixed' && { reinstate: true }) });
   await grant({ force: ['shop', 'fees'] });
   await support.reverse({ key: 'support:rest', of, force: true });
   assert.deepEqual((await support.transaction(of))?.reversible, [0n, 0n]);

@@ -59,10 +59,7 @@ function explore(earlier: readonly Call[], stage: Stage): string[] {
     if (result !== 'accepted') return result.replace(' once applied', '');
     leader.submit('rest', [reverse('pay')]);
     leader.advance('flushed');
-    // The reversal of a mixture pays again, and its original stays reversed.
-    const operations = [...earlier, call].flatMap(([, list]) => list);
-    const mayBePaid = operations.some((one) => one.kind === 'reverse' && one.of !== 'pay' && !one.reinstate);
-    assert.match(`${leader.balanceOf('ann')} ${leader.balanceOf('fees')}`, mayBePaid ? /^(0 0|-4 3)$/ : /^0 0$/, call[0]);
+    assert.deepEqual([leader.balanceOf('ann'), leader.balanceOf('fees')], [0n, 0n], call[0]);
     leader = undefined;
     return [result, ...(earlier.length + 1 < SEQUENCE_LENGTH ? explore([...earlier, call], stage) : [])];
   });

@@ -28,16 +28,16 @@ public final class Reversal extends Params {
   }
 
   /**
-   * What the payers get back together, above zero. Every other leg returns its proportion. Strict level 3 refuses
-   * it if an account of the original was credited and paid out more than it received. It cannot be null.
+   * What the payers get back together, above zero. Every other leg returns its proportion. It is INVALID if an
+   * account of the original was credited and paid out more than it received. It cannot be null.
    */
   public Reversal withAmount(BigInteger amount) {
     return new Reversal(withNonNull("amount", amount));
   }
 
   /**
-   * What the payers get back together, above zero. Every other leg returns its proportion. Strict level 3 refuses
-   * it if an account of the original was credited and paid out more than it received.
+   * What the payers get back together, above zero. Every other leg returns its proportion. It is INVALID if an
+   * account of the original was credited and paid out more than it received.
    */
   public Reversal withAmount(long amount) {
     return new Reversal(with("amount", BigInteger.valueOf(amount)));

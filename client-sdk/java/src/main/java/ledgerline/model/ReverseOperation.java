@@ -27,16 +27,16 @@ public final class ReverseOperation extends Params {
   }
 
   /**
-   * What the payers get back together, above zero. Every other leg returns its proportion. Strict level 3 refuses
-   * it if an account of the original was credited and paid out more than it received. It cannot be null.
+   * What the payers get back together, above zero. Every other leg returns its proportion. It is INVALID if an
+   * account of the original was credited and paid out more than it received. It cannot be null.
    */
   public ReverseOperation withAmount(BigInteger amount) {
     return new ReverseOperation(withNonNull("amount", amount));
   }
 
   /**
-   * What the payers get back together, above zero. Every other leg returns its proportion. Strict level 3 refuses
-   * it if an account of the original was credited and paid out more than it received.
+   * What the payers get back together, above zero. Every other leg returns its proportion. It is INVALID if an
+   * account of the original was credited and paid out more than it received.
    */
   public ReverseOperation withAmount(long amount) {
     return new ReverseOperation(with("amount", BigInteger.valueOf(amount)));
