@@ -1,29 +1,17 @@
-// The reconciliation record of a partition: voids in the restored log that state whether `--apply` has finished.
-// `reconcile` writes it, and `resume` obeys it. log/FORMAT.md has the keys, and docs/internals/restores.md the rules.
-import { randomBytes } from 'node:crypto';
-import type { Ledgerline } from '@ledgerline/client';
-import { resumeKeyOf } from '@ledgerline/client/internal';
+// The reconciliation record of a partition: voids in the restored log that state whether `--apply` has finished. It
+// continues the records of the ancestors that never resumed. `reconcile` writes it, and `resume` obeys it.
+// docs/internals/restores.md has the rules.
+import { type Ledgerline, LedgerlineError } from '@ledgerline/client';
+import { ancestryOf, resumeKeyOf } from '@ledgerline/client/internal';
 import { latin1 } from '#protocol';
 import { defined } from '../../consensus/vocabulary/assert.ts';
 import { batchRows } from '../../consensus/vocabulary/batch.ts';
 import { postedOf } from '../../consensus/vocabulary/posted.ts';
 import { CommandError } from '../shared/exit.ts';
+import { RecordedRuns, type RecordedSource, type Run, runKeyOf, runOf, startKeyOf } from './recorded-runs.ts';
 
-/** The hexadecimal digits of the fields of a key. With the one of its kind, they are as many as in a resume key. */
-const CLUSTER_DIGITS = 8;
-const SOURCE_DIGITS = 6;
-const END_DIGITS = 13;
-const RANDOM_DIGITS = 4;
-const KINDS = { start: '0', begun: 'b', clean: 'c' } as const;
-const FIELDS = /^([bc])([0-9a-f]{6})([0-9a-f]{13})[0-9a-f]{4}$/;
 /** A write is repeated only if its random digits were in use, or a concurrent run has reversed it. */
 const ATTEMPTS_MAX = 8;
-
-/** The source of a run: the id of its cluster or the first digits of that id, and its last offset. */
-export interface RecordedSource {
-  readonly cluster: string;
-  readonly end: number;
-}
 
 export interface Reader {
   readonly ledger: Ledgerline;
@@ -32,66 +20,76 @@ export interface Reader {
   readonly timeoutMs: number;
 }
 
+/** What the log has of the ancestors that it does not show to have resumed. */
+export interface Inheritance {
+  /** Newest first. */
+  readonly clusters: readonly string[];
+  /** Those among them that have a record. */
+  readonly recording: readonly string[];
+  /** In log order. */
+  readonly runs: readonly Run[];
+}
+
 export class ReconciliationRecord {
   readonly partition: number;
   readonly #client: Reader;
-  /** What all keys of this cluster's record begin with. */
-  readonly #prefix: string;
-  /** For each old cluster with an unfinished run, the offset that the source of a clean run must reach. */
-  readonly #unfinished = new Map<string, number>();
-  /** The old clusters that have had a run. */
-  readonly #clusters = new Set<string>();
-  /** Those with an unfinished run after each void of the record, in log order. */
+  /** The inherited runs, followed by this cluster's. */
+  readonly #runs = new RecordedRuns();
+  readonly #ownRuns = new RecordedRuns();
+  /** The old clusters with an unfinished run of this cluster after each void of the record, in log order. */
   readonly #history: { readonly offset: number; readonly unfinished: readonly string[] }[] = [];
-  /** The last offset that has been read. `undefined` while the log has no record. */
+  #inheritance: Inheritance | undefined;
+  /** The last offset that has been read. `undefined` while this cluster has no record. */
   #lastOffset: number | undefined;
 
   constructor(partition: number, client: Reader) {
     this.partition = partition;
     this.#client = client;
-    this.#prefix = resumeKeyOf(client.ledger.cluster.slice(0, CLUSTER_DIGITS));
   }
 
   get exists(): boolean {
     return this.#lastOffset !== undefined;
   }
 
+  /** Call `catchUp` first. */
+  get inheritance(): Inheritance {
+    return defined(this.#inheritance, 'a record that was read');
+  }
+
   /** Why the partition must not resume, if so. */
   get objection(): string | undefined {
-    if (!this.exists || (this.#clusters.size > 0 && this.#unfinished.size === 0)) return undefined;
-    const needs = [...this.#unfinished].map(([cluster, end]) => `a source of cluster ${cluster} that reaches offset ${end}`);
+    const needs = this.#runs.unfinished.map(({ cluster, end }) => `a source of cluster ${cluster} that reaches offset ${end}`);
+    if (needs.length === 0 && (!this.exists || this.#history.length > 0)) return undefined;
     const remedy = needs.length === 0 ? '' : `: it needs a clean run with ${needs.join(', and one with ')}`;
     return `the reconciliation of partition ${this.partition} is unfinished${remedy}`;
   }
 
   /** Reads everything that was acknowledged before the call. Rejects with `COMPACTED` if a part is no longer kept. */
   async catchUp(): Promise<void> {
-    const { ledger, signal, timeoutMs } = this.#client;
-    const options = { partition: this.partition, signal };
-    if (this.#lastOffset === undefined) {
-      const start = await ledger.lookup(this.#startKey, { ...options, linearizable: true });
-      if (start.kind !== 'committed') return;
-      this.#lastOffset = start.offset;
+    const { ledger, signal } = this.#client;
+    if (this.#inheritance === undefined) {
+      this.#inheritance = await this.#readInheritance();
+      for (const run of this.#inheritance.runs) this.#runs.add(run);
     }
-    const [first, last] = [this.#lastOffset + 1, await ledger.committedOffset(options)];
-    if (last < first) return;
-    const indexOf = async (offset: number) => defined(await ledger.get(offset, options), 'a committed transaction').index;
-    const [from, to] = await Promise.all([indexOf(first), indexOf(last)]);
-    for await (const entries of ledger.entries({ ...options, from, to, deadlineMs: timeoutMs })) {
-      for (const { type, payload, count, firstOffset } of entries) {
-        if (type !== 'batch') continue;
-        for (const [at, row] of batchRows(payload, count).entries())
-          if (row.isVoid && firstOffset + at >= first) this.#add(latin1(postedOf(row).label().key.bytes), firstOffset + at);
-      }
+    this.#lastOffset ??= await this.#offsetOf(startKeyOf(ledger.cluster));
+    if (this.#lastOffset === undefined) return;
+    const last = await ledger.committedOffset({ partition: this.partition, signal });
+    for await (const { run, offset } of this.#read([ledger.cluster], { first: this.#lastOffset + 1, last })) {
+      this.#runs.add(run);
+      this.#ownRuns.add(run);
+      this.#history.push({ offset, unfinished: this.#ownRuns.unfinished.map(({ cluster }) => cluster) });
     }
-    this.#lastOffset = last;
+    this.#lastOffset = Math.max(this.#lastOffset, last);
   }
 
   /** How far the reconciliation of an old cluster is, as last read. */
   stateOf(cluster: string): 'absent' | 'unfinished' | 'clean' {
-    const digits = cluster.slice(0, SOURCE_DIGITS);
-    if (this.#unfinished.has(digits)) return 'unfinished';
-    return this.#clusters.has(digits) ? 'clean' : 'absent';
+    return this.#runs.stateOf(cluster);
+  }
+
+  /** Whether a run for the old cluster has begun since the last restore, and is unfinished, as last read. */
+  hasOwnRun(cluster: string): boolean {
+    return this.#ownRuns.stateOf(cluster) === 'unfinished';
   }
 
   /** Whether a cluster other than this one had an unfinished run at this offset, as last read. */
@@ -100,23 +98,23 @@ export class ReconciliationRecord {
     return unfinished.some((digits) => !cluster.startsWith(digits));
   }
 
-  /** Whether the record, as last read, already objects until a run with this source is clean. */
-  hasBegun({ cluster, end }: RecordedSource): boolean {
-    return (this.#unfinished.get(cluster.slice(0, SOURCE_DIGITS)) ?? -1) >= end;
+  /** Whether this cluster's record, as last read, already objects until a run with this source is clean. */
+  hasBegun(source: RecordedSource): boolean {
+    return this.#ownRuns.hasBegun(source);
   }
 
   /** Whether a clean run with this source would add nothing to the record, as last read. */
-  hasClean({ cluster, end }: RecordedSource): boolean {
-    return this.#clusters.size > 0 && !this.#isClearedBy(cluster.slice(0, SOURCE_DIGITS), end);
+  hasClean(source: RecordedSource): boolean {
+    return this.#ownRuns.hasClean(source);
   }
 
   /** Resolves once the record has the run. `admin` must be connected with `reconcile: true`. */
-  async write(kind: 'begun' | 'clean', source: RecordedSource, admin: Ledgerline): Promise<void> {
-    const options = { partition: this.partition, signal: this.#client.signal };
-    const fields = source.cluster.slice(0, SOURCE_DIGITS) + source.end.toString(16).padStart(END_DIGITS, '0');
-    if (!this.exists) await admin.resolve(this.#startKey, options);
+  async write(kind: Run['kind'], source: RecordedSource, admin: Ledgerline): Promise<void> {
+    const { ledger, signal } = this.#client;
+    const options = { partition: this.partition, signal };
+    if (!this.exists) await admin.resolve(startKeyOf(ledger.cluster), options);
     for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
-      await admin.resolve(this.#prefix + KINDS[kind] + fields + randomBytes(RANDOM_DIGITS / 2).toString('hex'), options);
+      await admin.resolve(runKeyOf(ledger.cluster, { ...source, kind }), options);
       await this.catchUp();
       if (kind === 'begun' ? this.hasBegun(source) : this.hasClean(source)) return;
     }
@@ -126,22 +124,64 @@ export class ReconciliationRecord {
     });
   }
 
-  get #startKey(): string {
-    return this.#prefix + KINDS.start + '0'.repeat(SOURCE_DIGITS + END_DIGITS + RANDOM_DIGITS);
+  /** A resume settles everything before it, because it was either reconciled or forced. */
+  async #readInheritance(): Promise<Inheritance> {
+    const ancestry = await ancestryOf(this.#client.ledger);
+    const at = this.partition - 1;
+    const clusters: string[] = [];
+    const recording: string[] = [];
+    let first: number | undefined;
+    for (const { cluster } of ancestry) {
+      if ((await this.#offsetOf(resumeKeyOf(cluster))) !== undefined) break;
+      clusters.push(cluster);
+      const start = await this.#offsetOf(startKeyOf(cluster));
+      if (start === undefined) continue;
+      recording.push(cluster);
+      first = start;
+    }
+    if (first === undefined) return { clusters, recording, runs: [] };
+    // The fork can be lower than what was restored, if that is not proven to be committed.
+    const { ledger, signal } = this.#client;
+    const last =
+      (await this.#offsetOf(startKeyOf(ledger.cluster))) ?? (await ledger.committedOffset({ partition: this.partition, signal }));
+    try {
+      const runs: Run[] = [];
+      for await (const { run } of this.#read(clusters, { first: first + 1, last })) runs.push(run);
+      return { clusters, recording, runs };
+    } catch (error) {
+      if (!LedgerlineError.is(error) || error.code !== 'COMPACTED') throw error;
+      // Each record may have an unfinished run for the cluster that its own has replaced.
+      const replaced = ancestry.filter((_, position) => recording.includes(ancestry[position - 1]?.cluster ?? ''));
+      const runs = replaced.map(({ cluster, forks, sourceEnds = forks }): Run => ({ kind: 'begun', cluster, end: sourceEnds[at] ?? 0 }));
+      return { clusters, recording, runs };
+    }
   }
 
-  #isClearedBy(cluster: string, end: number): boolean {
-    return end >= (this.#unfinished.get(cluster) ?? Number.POSITIVE_INFINITY);
+  async #offsetOf(key: string): Promise<number | undefined> {
+    const { ledger, signal } = this.#client;
+    const found = await ledger.lookup(key, { partition: this.partition, signal, linearizable: true });
+    return found.kind === 'committed' ? found.offset : undefined;
   }
 
-  #add(key: string, offset: number): void {
-    if (!key.startsWith(this.#prefix)) return;
-    const [, kind, cluster = '', digits = ''] = FIELDS.exec(key.slice(this.#prefix.length)) ?? [];
-    if (kind === undefined) return;
-    const end = Number.parseInt(digits, 16);
-    this.#clusters.add(cluster);
-    if (kind === KINDS.begun) this.#unfinished.set(cluster, Math.max(end, this.#unfinished.get(cluster) ?? 0));
-    else if (this.#isClearedBy(cluster, end)) this.#unfinished.delete(cluster);
-    this.#history.push({ offset, unfinished: [...this.#unfinished.keys()] });
+  /** Yields the runs that the records of these clusters have in a range of offsets. */
+  async *#read(
+    clusters: readonly string[],
+    { first, last }: { readonly first: number; readonly last: number },
+  ): AsyncGenerator<{ readonly run: Run; readonly offset: number }, void, undefined> {
+    if (last < first) return;
+    const { ledger, signal, timeoutMs } = this.#client;
+    const options = { partition: this.partition, signal };
+    const indexOf = async (offset: number) => defined(await ledger.get(offset, options), 'a committed transaction').index;
+    const [from, to] = await Promise.all([indexOf(first), indexOf(last)]);
+    for await (const entries of ledger.entries({ ...options, from, to, deadlineMs: timeoutMs })) {
+      for (const { type, payload, count, firstOffset } of entries) {
+        if (type !== 'batch') continue;
+        for (const [at, row] of batchRows(payload, count).entries()) {
+          if (!row.isVoid || firstOffset + at < first) continue;
+          const key = latin1(postedOf(row).label().key.bytes);
+          yield* clusters.flatMap((cluster) => runOf(key, cluster) ?? []).map((run) => ({ run, offset: firstOffset + at }));
+        }
+      }
+    }
   }
 }

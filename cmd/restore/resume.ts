@@ -126,7 +126,7 @@ async function recordObjections(record: ReconciliationRecord, { force }: { reado
     const text = `the reconciliation record of partition ${record.partition} cannot be read: ${error.message}`;
     return [{ guard: 'record', text, remedy: 'check that the last run of ledgerline reconcile was clean' }];
   }
-  const remedy = 'repeat ledgerline reconcile --apply, with --replay if you used it, until nothing is missing or differs';
+  const remedy = 'repeat ledgerline reconcile --apply until nothing is missing or differs';
   return record.objection === undefined ? [] : [{ guard: 'record', text: record.objection, remedy }];
 }
 

@@ -98,7 +98,7 @@ function repairStepOf(summaries: readonly Summary[], { cluster, hasTarget }: Sou
   const exclude = 'with --exclude PARTITION:KEY for each transaction that must stay undone';
   // Without a recorded run, the run for the latest cluster would not expect what the services resubmit for this one.
   const isUnrecorded = summaries.some(
-    ({ partition: { isParent, record }, firstOpen }) => !isParent && firstOpen !== undefined && record.stateOf(cluster) !== 'unfinished',
+    ({ partition: { isParent, record }, firstOpen }) => !isParent && firstOpen !== undefined && !record.hasOwnRun(cluster),
   );
   if (
     isUnrecorded ||

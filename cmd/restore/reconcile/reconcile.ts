@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { defined } from '../../../consensus/vocabulary/assert.ts';
 import { ScratchStore } from '../../../log/level/scratch-map.ts';
-import type { ExitCode } from '../../shared/exit.ts';
+import { EXIT, type ExitCode } from '../../shared/exit.ts';
 import { asCommandError } from '../../shared/log-errors.ts';
 import { withTemporaryDirectory } from '../../shared/temporary-directory.ts';
 import { ReconciliationRecord } from '../reconciliation-record.ts';
@@ -78,9 +78,10 @@ async function run(
     summaries.push(await Summary.of(partition, { onFindings, hasExclusions, applied: applied[at] }, client));
   await recorder.end(summaries);
   const next = recorder.corrected(nextStepOf(summaries, source, request.resumeCommand));
+  const exit = exitCodeOf(summaries, source);
   return {
     json: { cluster: client.ledger.cluster, source: source.cluster, partitions: summaries, next },
     lines: [...summaries.flatMap((summary) => summary.lines()), `next step: ${next.text}`],
-    exit: exitCodeOf(summaries, source),
+    exit: exit === EXIT.ok && recorder.isBlocked ? EXIT.inconclusive : exit,
   };
 }

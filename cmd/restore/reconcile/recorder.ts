@@ -2,8 +2,10 @@
 import { type Ledgerline, LedgerlineError } from '@ledgerline/client';
 import { defined } from '../../../consensus/vocabulary/assert.ts';
 import { CommandError } from '../../shared/exit.ts';
-import type { ReconciliationRecord, RecordedSource } from '../reconciliation-record.ts';
+import type { ReconciliationRecord } from '../reconciliation-record.ts';
+import type { RecordedSource } from '../recorded-runs.ts';
 import type { ReconcileContext } from './context.ts';
+import { earlierRunsOf } from './earlier-runs.ts';
 import type { NextStep } from './next-step.ts';
 import type { OldLog } from './old-log.ts';
 import type { Partition } from './partition.ts';
@@ -44,17 +46,22 @@ export class Recorder implements AsyncDisposable {
         this.#objections.push(
           `partition ${old.partition} of the source ends at offset ${old.lastOffset}, but the source of the restore reached ${old.sourceEnd}`,
         );
-      if (summary.isClean && !isStale) await this.#markClean(old);
+      if (summary.isClean && !isStale) await this.#markClean(summary.partition);
       // A concurrent run with other exclusions may have cleared the record.
       else if (this.#isApplying) await this.#markBegun(old);
     }
   }
 
+  /** Whether `resume` would refuse, whatever this run has found. Call it after `end`. */
+  get isBlocked(): boolean {
+    return this.#objections.length > 0;
+  }
+
   /** Replaces a next step that leads to `resume` too early. Call it after `end`. */
   corrected(next: NextStep): NextStep {
-    if (this.#objections.length === 0 || (next.step !== 'resume' && next.step !== 'records')) return next;
+    if (!this.isBlocked || (next.step !== 'resume' && next.step !== 'records')) return next;
     const text = `${this.#objections.join('; ')}. Run this command with a source that reaches that offset, as an admin`;
-    return { step: next.step === 'resume' ? 'later-source' : next.step, text };
+    return { step: 'later-source', text };
   }
 
   async #markBegun(old: OldLog): Promise<void> {
@@ -63,16 +70,27 @@ export class Recorder implements AsyncDisposable {
     if (!record.hasBegun(source)) await this.#write(record, 'begun', source);
   }
 
-  async #markClean(old: OldLog): Promise<void> {
-    const record = await this.#recordOf(old);
-    const source = { cluster: this.#cluster, end: old.lastOffset };
-    if (!record.hasClean(source)) {
-      await this.#write(record, 'clean', source).catch((error: unknown) => {
-        // A reader may compare the logs.
-        if (this.#isApplying || !LedgerlineError.is(error) || error.code !== 'FORBIDDEN') throw error;
-      });
+  async #markClean(partition: Partition): Promise<void> {
+    const record = await this.#recordOf(partition.old);
+    const source = { cluster: this.#cluster, end: partition.old.lastOffset };
+    try {
+      // This comes first, so that an interruption leaves one of the two runs unfinished.
+      await this.#takeOver(partition);
+      if (!record.hasClean(source)) await this.#write(record, 'clean', source);
+    } catch (error) {
+      // A reader may compare the logs.
+      if (this.#isApplying || !LedgerlineError.is(error) || error.code !== 'FORBIDDEN') throw error;
     }
     if (record.objection !== undefined) this.#objections.push(record.objection);
+  }
+
+  /** The restored log now has all that the source has, so it is as far with the earlier clusters as the source was. */
+  async #takeOver(partition: Partition): Promise<void> {
+    const { record } = partition;
+    const { unfinished = [], clean = [], abandoned = [] } = (await earlierRunsOf(partition, this.#client.signal)) ?? {};
+    for (const source of unfinished) if (!record.hasClean(source) && !record.hasBegun(source)) await this.#write(record, 'begun', source);
+    for (const source of [...clean, ...abandoned.filter(({ cluster }) => !record.hasOwnRun(cluster))])
+      if (record.stateOf(source.cluster) === 'unfinished' && !record.hasClean(source)) await this.#write(record, 'clean', source);
   }
 
   async #recordOf({ partition }: OldLog): Promise<ReconciliationRecord> {

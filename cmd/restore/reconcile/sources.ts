@@ -11,6 +11,7 @@ import { CommandError, EXIT } from '../../shared/exit.ts';
 import { checkFree } from '../../shared/log-errors.ts';
 import { surveyWithProgress } from '../backup/salvage.ts';
 import { sourcesOf } from '../backup/salvaged-archive.ts';
+import type { RecordedSource } from '../recorded-runs.ts';
 import { accessOf, withArchive } from '../source/archive-access.ts';
 import type { ReconcileContext, ReconcileRequest } from './context.ts';
 import { OldLog } from './old-log.ts';
@@ -25,6 +26,14 @@ export interface SourcePartition {
   readonly fork: number;
   /** The same for the cluster that was restored last, which is later if the source is an earlier ancestor. */
   readonly lastFork: number;
+  /** The cluster that the source's has replaced, if any, with its fork and the end of that restore's source. */
+  readonly predecessor: Predecessor | undefined;
+}
+
+interface Predecessor extends RecordedSource {
+  readonly fork: number;
+  /** The source shows that its cluster began with a pause. */
+  readonly wasPaused: boolean;
 }
 
 export interface Source {
@@ -77,6 +86,8 @@ async function sourceOf(
     });
   }
   const histories = directories.length === 0 ? [] : (await surveyWithProgress(directories, client)).histories;
+  const earlier = ancestry[ancestry.indexOf(ancestor) + 1];
+  const wasPaused = directories.some(({ origin }) => origin.kind === 'node' && origin.genesis.paused === true);
   const partitions: SourcePartition[] = [];
   for (const [at, fork] of ancestor.forks.entries()) {
     const salvaged = histories[at] && withRecordedProof(histories[at], directories);
@@ -85,7 +96,9 @@ async function sourceOf(
     const old = await OldLog.join({ partition: at + 1, sourceEnd }, salvaged, archive && (await ChunkWalk.open(archive, at + 1, note)));
     await old.checkContinuous(fork + 1);
     await checkSameHistory(old, fork, client);
-    partitions.push({ cluster, old, fork, lastFork: ancestry[0]?.forks[at] ?? fork });
+    const earlierFork = earlier?.forks[at] ?? 0;
+    const predecessor = earlier && { cluster: earlier.cluster, fork: earlierFork, end: earlier.sourceEnds?.[at] ?? earlierFork, wasPaused };
+    partitions.push({ cluster, old, fork, lastFork: ancestry[0]?.forks[at] ?? fork, predecessor });
   }
   const laterClusters = ancestry.slice(0, ancestry.indexOf(ancestor)).map((one) => one.cluster);
   const earlierClusters = ancestry.slice(ancestry.indexOf(ancestor) + 1).map((one) => one.cluster);

@@ -225,7 +225,7 @@ test('generated keys and releases are reconciled across two restores', LONG, asy
       { partition: 1, offset: 7, resubmit: record },
     ],
   );
-  assert.deepEqual([reports.at(-1)?.code, reports.at(-1)?.next.step], [0, 'resume']);
+  assert.deepEqual([reports.at(-1)?.code, reports.at(-1)?.next.step], [9, 'later-source']);
   assert.deepEqual(await apply(first), expected);
   await record();
   assert.match((await site.run('reconcile', first, '--apply')).err, /has a newer change of grant 'x'.*not confirmed/s);

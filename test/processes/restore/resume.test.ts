@@ -153,19 +153,16 @@ test('a source that ends before that of the restore is not complete, and blocks 
   }
 });
 
-test('a record belongs to one restore, and a run clears only the cluster of its source', LONG, async (context) => {
+test('a run clears only the cluster of its source', LONG, async (context) => {
   const { directory, ledger, save, restore } = await oldSite(context);
   await ledger.submit(note('lost'));
   const first = await save('first');
   const middle = await restore();
-  await reconcile(middle.cluster, first, '--apply');
-  const second = await saveBackup(middle.cluster, join(directory, 'second'));
-
-  const unreconciled = await restore({}, second);
-  assert.equal((await reconcile(unreconciled.cluster, first)).code, 1);
-  const resumed = await unreconciled.run('resume');
+  assert.equal((await reconcile(middle.cluster, first)).code, 1);
+  const resumed = await middle.run('resume');
   assert.equal(resumed.code, 0);
   assert.match(resumed.err, /WARNING: no reconciliation is recorded for partition 1/);
+  const second = await saveBackup(middle.cluster, join(directory, 'second'));
 
   const { cluster, run } = await restore({}, second);
   await reconcile(cluster, first, '--apply');
