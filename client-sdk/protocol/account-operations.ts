@@ -230,7 +230,7 @@ const HOLD: OperationDescription = {
       format: 2,
       type: 'duration',
       optional: true,
-      doc: 'The lifetime of the hold in milliseconds, from the `timestamp` of the transaction. With 0, it expires at once, and the client warns. Default: it never expires.',
+      doc: 'The lifetime of the hold in milliseconds, above 0, from the `timestamp` of the transaction. Default: it never expires.',
       protoDoc: 'Counted from the timestamp of the transaction. At most 2^52. Absent: the hold never expires.',
       httpDoc: 'The lifetime of the hold. Default: it never expires.',
     },

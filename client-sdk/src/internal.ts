@@ -57,6 +57,7 @@ export {
 export { ABSENT_PART_HINT, Guards, ON_WARNING, type WarningListener } from './input/guards.ts';
 export { REPORTS_WILDCARDS } from './input/literal-wildcards.ts';
 export { namesOf, OPTION_NAMES, type OptionNames } from './input/option-names.ts';
+export { type Refusal, refusalOf, refusedKey, refusedWrite, refusedWriteHint } from './input/refused-write.ts';
 export { REPLACED_KEYS_MAX } from './input/replaced-keys.ts';
 export { ancestryOf, checkOffsetInLineage, divergedAt, lineageFor } from './read/ancestry.ts';
 export { committedTransaction, transactionId } from './read/committed-transaction.ts';

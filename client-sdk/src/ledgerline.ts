@@ -273,7 +273,10 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
     try {
       this.#checkOpen();
       this.#context.guards.checkFields('begin', checkTransactionRecord(options));
-      return new OpenTransaction(options, (input, callOptions) => this.submit(input, callOptions));
+      return new OpenTransaction(options, {
+        submit: (input, callOptions) => this.submit(input, callOptions),
+        unsent: (error, input) => this.#submits.unsent(error, input),
+      });
     } catch (error) {
       throw this.#submits.unsent(error, options);
     }

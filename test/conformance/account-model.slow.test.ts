@@ -74,7 +74,8 @@ class History {
       prefix: 'é€:',
       books: () => this.model.books,
       now: () => testing.clock.now(),
-      expiriesMs: EXPIRIES_MS,
+      // The SDK refuses a lifetime of 0.
+      expiriesMs: EXPIRIES_MS.filter((ms) => ms > 0),
       hasRefunds,
       cards: hasCards ? { clock: () => testing.clock.now(), format: () => 3 } : undefined,
     });

@@ -81,7 +81,7 @@ function holdTests(on: On): void {
       [() => accounts.hold({ ...hold, atLeast: 0n }), /`atLeast` needs `upTo`/],
       [() => accounts.hold({ ...hold, upTo: true, atLeast: 6n }), /`atLeast` \(6\) is above `amount` \(5\)/],
       [() => accounts.hold({ ...hold, upTo: true, amount: 0n }), /1 by default/],
-      [() => accounts.hold({ ...hold, expiresInMs: 0, expiresAt: new Date(0) }), /cannot be combined/],
+      [() => accounts.hold({ ...hold, expiresInMs: 1, expiresAt: new Date() }), /cannot be combined/],
       [() => accounts.adjust({ key: 'malformed', hold: 'h', by: -(2n ** 128n) }), /`by` is/],
       [() => accounts.capture({ key: 'malformed', hold: 'h', excess: true as never }), /'checked' or 'forced'/],
       [() => accounts.getHold(''), /a hold id has 1 to 256 bytes/],

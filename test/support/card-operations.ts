@@ -60,7 +60,8 @@ export class CardOperations {
   #lifeOfHold(): Operation[][] {
     const random = this.#random;
     // The transactions of one entry have the same timestamp, so these expiries hit its exact millisecond.
-    const hold = random.chance(0.5) ? this.#hold() : { ...this.#options.newHold(), expiresInMs: random.integer(0, 1) };
+    const shortestMs = Math.min(...this.#options.expiriesMs);
+    const hold = random.chance(0.5) ? this.#hold() : { ...this.#options.newHold(), expiresInMs: shortestMs + random.integer(0, 1) };
     const change = () => {
       const [adjust, capture] = [this.#adjust(hold.id, hold), this.#capture(hold.id, hold)];
       return random.pick<Operation>([adjust, adjust, capture, capture, { kind: 'release', hold: hold.id }]);

@@ -101,8 +101,8 @@ export interface AccountHoldInput {
    */
   readonly id?: string | undefined;
   /**
-   * The lifetime of the hold in milliseconds, from the `timestamp` of the transaction. With 0, it expires at once, and
-   * the client warns. Default: it never expires.
+   * The lifetime of the hold in milliseconds, above 0, from the `timestamp` of the transaction. Default: it never
+   * expires.
    */
   readonly expiresInMs?: number | undefined;
   /** The time at which the hold expires, as an alternative to `expiresInMs`. With a past time, it expires at once. */

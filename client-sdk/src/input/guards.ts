@@ -38,7 +38,6 @@ export const ABSENT_PART_HINT =
 const OBJECT_KEY_HINT = 'this key may already be paid: `resolve` it in a client without `strict` before you choose another';
 const UNSET_TIME_HINT = `correct the time${EARLIER_ATTEMPT}. KEY_REUSED then means that the earlier attempt was processed`;
 const EMPTY_LIMIT_HINT = `pass a value, or omit the property if you intend its default${EARLIER_ATTEMPT}`;
-const ZERO_EXPIRY = 'hold: `expiresInMs` is 0, so the hold expires at once and reserves nothing';
 /** The options and nested objects of writes. Every level refuses `replaces` there: ignoring it can pay twice. */
 const WRITE_PARTS: readonly string[] = ['submit', 'transfers.pay', 'the key', 'a lock', 'a delta'] satisfies CallName[];
 const TIME_OPTIONS: ReadonlySet<string> = new Set(['effectiveAt', 'effectiveBefore', 'asOf', 'since', 'until']);
@@ -127,12 +126,6 @@ export class Guards {
       const subject = `${problem}, so its default applies`;
       this.warn('LEDGERLINE_EMPTY_LIMIT', subject, `${subject}: pass a value, or omit the property. Strict level 3 refuses this`);
     }
-  }
-
-  /** Reports a hold that expires at once. No level refuses it, because a computed lifetime can be 0. */
-  checkLifetimes(operations: Writable['accountOperations']): void {
-    if (operations?.some((operation) => operation.kind === 'hold' && operation.expiresInMs === 0))
-      this.warn('LEDGERLINE_ZERO_EXPIRY', ZERO_EXPIRY, `${ZERO_EXPIRY}: omit it for a hold that never expires`);
   }
 
   /** Reports the value that Go and .NET write for a time that was never set. */

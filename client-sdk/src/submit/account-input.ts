@@ -36,6 +36,7 @@ import { EMPTY_LIMIT, findEmptyLimit } from '../input/empty-limits.ts';
 import type { OriginalKey } from '../input/guards.ts';
 import { hasText } from '../input/key-forms.ts';
 import { isKeyHandle, partitionedKey } from '../input/keys.ts';
+import { refusedWrite } from '../input/refused-write.ts';
 import { bytesOf, isAscii, namedKey } from '../input/transaction-input.ts';
 import { canonicalJson, hasBigint } from '../payload/json.ts';
 import { invalidRefund } from './account-errors.ts';
@@ -183,8 +184,10 @@ function checkValue(value: unknown, field: Field, what: string, { key, partition
     case 'flag':
       return checkFlag(value, what, name);
     case 'duration':
-      if (typeof value === 'number' && Number.isInteger(value) && value >= 0 && value <= HOLD_EXPIRY_MS_MAX) return value;
-      throw wrongValue(value, { what, name, expected: 'an integer from 0 to 2^52, or omit it for no expiry' });
+      if (value === 0)
+        throw refusedWrite(`${what}: \`${name}\` is 0, so the hold would reserve nothing`, 'pass its lifetime, or omit it for no expiry');
+      if (typeof value === 'number' && Number.isInteger(value) && value > 0 && value <= HOLD_EXPIRY_MS_MAX) return value;
+      throw wrongValue(value, { what, name, expected: 'an integer from 1 to 2^52, or omit it for no expiry' });
     case 'time':
       return checkTime(value, what, name);
     case 'enum': {

@@ -27,26 +27,33 @@ import { openOperations, singleOperation, transferOperations } from './account-i
 /** The options of `ledger.begin()`: all fields of a transaction except its content, and its tags and value date. */
 export type BeginOptions = Omit<TransactionInput, 'data' | 'deltas'> & AnnotationOptions;
 
+/** The client functionality that a transaction uses. */
+interface TransactionCalls {
+  submit(input: TransactionInput, options: CallOptions | undefined): Promise<SubmitReceipt>;
+  /** See `Submits.unsent`. */
+  unsent(error: unknown, input: BeginOptions): unknown;
+}
+
 /**
  * A transaction that is being built. Nothing is sent before `commit`, which is atomic. Every method copies its
  * arguments.
  */
 export class OpenTransaction implements AccountOperations, AsyncDisposable {
   readonly #input: BeginOptions;
-  readonly #submit: (input: TransactionInput, options: CallOptions | undefined) => Promise<SubmitReceipt>;
+  readonly #calls: TransactionCalls;
   readonly #deltas: DeltaInput[] = [];
   readonly #locks: { readonly mode: LockMode; readonly name: string | Uint8Array }[];
   readonly #operations: WireAccountOperation[] = [];
   #isOpen = true;
 
-  constructor(input: BeginOptions, submit: (input: TransactionInput, options: CallOptions | undefined) => Promise<SubmitReceipt>) {
+  constructor(input: BeginOptions, calls: TransactionCalls) {
     const fields = {
       ...copyInput(input),
       payload: copyJson(Reflect.get(input, 'payload')),
       [ANNOTATIONS]: checkAnnotations(input, 'begin'),
     };
     this.#input = fields;
-    this.#submit = submit;
+    this.#calls = calls;
     if (Reflect.get(input, 'deltas') !== undefined)
       throw invalid('deltas: not an option of `begin`; add them with `put`, `delete` and `log`');
     this.#locks = [...checkList(fields.locks ?? [], 'locks')];
@@ -77,49 +84,49 @@ export class OpenTransaction implements AccountOperations, AsyncDisposable {
 
   /** Opens one or several accounts. */
   open(accounts: AccountOpen | readonly AccountOpen[]): this {
-    return this.#addOperations(openOperations(accounts));
+    return this.#addOperations(() => openOperations(accounts));
   }
 
   /** Changes the limits, status or metadata of an account. */
   update(input: AccountUpdate): this {
-    return this.#addOperations(singleOperation('update', input));
+    return this.#addOperations(() => singleOperation('update', input));
   }
 
   /** Moves money between accounts. */
   transfer(input: AccountTransferInput): this {
-    return this.#addOperations(transferOperations(input));
+    return this.#addOperations(() => transferOperations(input));
   }
 
   /** Reserves an amount on both accounts. The id of the hold is required. */
   hold(input: AccountHoldInput & { readonly id: string }): this {
-    return this.#addOperations(singleOperation('hold', input));
+    return this.#addOperations(() => singleOperation('hold', input));
   }
 
   /** Changes the amount or the expiry time of an open hold. */
   adjust(input: AccountAdjust): this {
-    return this.#addOperations(singleOperation('adjust', input));
+    return this.#addOperations(() => singleOperation('adjust', input));
   }
 
   /** Posts a held amount. */
   capture(input: AccountCapture): this {
-    return this.#addOperations(singleOperation('capture', input));
+    return this.#addOperations(() => singleOperation('capture', input));
   }
 
   /** Ends a hold and frees its remaining amount. */
   release(input: AccountRelease): this {
-    return this.#addOperations(singleOperation('release', input));
+    return this.#addOperations(() => singleOperation('release', input));
   }
 
   /** Posts the legs of an earlier transaction in the opposite direction. */
   reverse(input: AccountReverse): this {
     const { key } = this.#input;
     const partition = this.#input.partition ?? (isKeyHandle(key) ? key.partition : undefined) ?? 1;
-    return this.#addOperations(singleOperation('reverse', input, { partition }));
+    return this.#addOperations(() => singleOperation('reverse', input, { partition }));
   }
 
   /** Declines the transaction with CONDITION_FAILED unless the account meets the condition at this point. */
   require(input: AccountRequire): this {
-    return this.#addOperations(singleOperation('require', input));
+    return this.#addOperations(() => singleOperation('require', input));
   }
 
   /** Adds a conflict key of 1 to 256 bytes. A `read` lock requires `seen` in the options of `begin`. */
@@ -138,7 +145,7 @@ export class OpenTransaction implements AccountOperations, AsyncDisposable {
     this.#isOpen = false;
     const operations = this.#operations.length === 0 ? undefined : this.#operations;
     const input = { ...this.#input, locks: this.#locks, deltas: this.#deltas, [ACCOUNT_OPERATIONS]: operations };
-    return this.#submit(input, options);
+    return this.#calls.submit(input, options);
   }
 
   /** Discards the transaction. Idempotent. It has no effect after `commit`. */
@@ -160,9 +167,13 @@ export class OpenTransaction implements AccountOperations, AsyncDisposable {
     return this;
   }
 
-  #addOperations(operations: readonly WireAccountOperation[]): this {
+  #addOperations(validate: () => readonly WireAccountOperation[]): this {
     this.#checkOpen();
-    for (const operation of operations) this.#operations.push(operation);
+    try {
+      for (const operation of validate()) this.#operations.push(operation);
+    } catch (error) {
+      throw this.#calls.unsent(error, this.#input);
+    }
     return this;
   }
 

@@ -11,6 +11,7 @@ import { Callbacks } from '../cluster/callbacks.ts';
 import { checkOptions, checkSubmitOptions, checkTransactionRecord } from '../input/arguments.ts';
 import { copyInput } from '../input/copy-input.ts';
 import { isKeyHandle, keyOfFailed, submittedKey } from '../input/keys.ts';
+import { refusalOf, withKeyOfWrite } from '../input/refused-write.ts';
 import { checkReplaces, type ListedKeys, type Replacement } from '../input/replaced-keys.ts';
 import { type CheckedInput, checkInput, checkPartition, KnownTypes } from '../input/transaction-input.ts';
 import { type EncodedPayload, withPayloadText } from '../payload/payloads.ts';
@@ -225,7 +226,6 @@ export class Submits {
     if (key === undefined) guards.checkKeyless(input.type, operations);
     for (const operation of operations ?? []) if (operation.kind === 'reverse') guards.checkOriginal(operation.of);
     guards.checkLimits(operations);
-    guards.checkLifetimes(operations);
     guards.checkWriteTimes(checked.fields);
     return checked;
   }
@@ -266,7 +266,11 @@ export class Submits {
    */
   unsent(error: unknown, about: Keyed, unknownHint?: string): unknown {
     const own = keyOfFailed(about, this.#context.cluster.partitions);
-    if (!LedgerlineError.is(error) || own === undefined) return error;
+    if (!LedgerlineError.is(error)) return error;
+    const refusal = refusalOf(error);
+    // A key that is invalid here leaves the outcome of a refusal unknown.
+    if (refusal !== undefined && (own !== undefined || about.key === undefined)) return withKeyOfWrite(error, refusal, own?.handle);
+    if (own === undefined) return error;
     const isInDoubt = isKeyHandle(about.key) || this.inDoubtKeys(own.partition)?.has(own.handle) === true;
     return isInDoubt ? asUnknown(error, own.handle, unknownHint) : error;
   }

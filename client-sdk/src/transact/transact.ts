@@ -10,6 +10,7 @@ import { asUnknown, invalid, isOutOfScope, LedgerlineError } from '../api/errors
 import { backoffMs, sleep } from '../cluster/backoff.ts';
 import type { CallScope } from '../cluster/call-scope.ts';
 import { ACCOUNT_OPERATIONS, ANNOTATIONS, CHECKED_CHANGES, PIPELINING } from '../input/copy-input.ts';
+import { refusalOf, withKeyOfWrite } from '../input/refused-write.ts';
 import { checkDelta } from '../input/transaction-input.ts';
 import { declinedError } from '../submit/account-errors.ts';
 import type { InDoubtKeys } from '../submit/in-doubt-keys.ts';
@@ -154,6 +155,8 @@ export class Transact<T> {
   /** While an earlier call under the key is in doubt, every error has the outcome `unknown`. */
   #withOutcome(error: unknown): unknown {
     const { key } = this.#plan;
+    const refusal = refusalOf(error);
+    if (refusal !== undefined) return withKeyOfWrite(error as LedgerlineError, refusal, key);
     const isUnknown = LedgerlineError.is(error) && error.outcome === 'unknown';
     if (!isUnknown && (key === undefined || !this.#calls.inDoubtKeys.has(key))) return error;
     const details = { outcome: 'unknown', key, unknownHint: key === undefined ? RESOLVE : RETRY, cause: error } as const;

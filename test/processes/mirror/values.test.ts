@@ -24,7 +24,7 @@ import { startUpgradedCluster } from '../../support/upgraded-cluster.ts';
 const FIRST_SEED = Number(process.env.PROPERTY_SEED ?? 1) * 10_000;
 const CALLS = 400;
 const ROUND_CALLS = 8;
-const EXPIRIES_MS = [0, 1, 5, 20, 200];
+const EXPIRIES_MS = [1, 5, 20, 200];
 /** Each is valid as an id, an asset, a type and the value of a tag. */
 const TEXTS = [
   '\0',

@@ -1,15 +1,13 @@
-// `expiresInMs: 0` returns an open hold that reserves nothing, although 0 means no expiry in TigerBeetle.
+// A hold with `expiresInMs: 0` would look open and reserve nothing, although 0 means no expiry in TigerBeetle.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { Ledgerline } from '@ledgerline/client';
-import { collectWarnings } from '../../../support/warnings.ts';
 import { bankOf, PAY } from '../accounts/bank.ts';
 
 type Place = (ledger: Ledgerline, key: string, expiresInMs: number | undefined) => Promise<unknown>;
 const CALLS: Readonly<Record<string, Place>> = {
   hold: (ledger, key, expiresInMs) => ledger.accounts().hold({ key, ...PAY, amount: 1n, expiresInMs }),
-  begin: (ledger, key, expiresInMs) => {
+  begin: async (ledger, key, expiresInMs) => {
     const order = ledger.begin({ type: 'order', key });
     return order.hold({ id: key, ...PAY, amount: 1n, expiresInMs }).commit();
   },
@@ -18,16 +16,12 @@ const CALLS: Readonly<Record<string, Place>> = {
 };
 
 for (const [name, place] of Object.entries(CALLS)) {
-  test(`${name} warns once of a hold that expires at once, and places it at the highest strict level`, async (t) => {
-    const warnings = collectWarnings(t);
-    const { ledger } = await bankOf(t, { strict: 3 });
-    const counts = [];
-    for (const [at, expiresInMs] of [undefined, 1, 0, 0].entries()) {
-      await place(ledger, `hold-${at}`, expiresInMs);
-      await nextTurn();
-      counts.push(warnings.length);
-    }
-    assert.deepEqual(counts, [0, 0, 1, 1]);
-    assert.match(String(warnings[0]), /`expiresInMs` is 0/);
+  test(`${name} refuses a lifetime of 0 with an unknown outcome, and leaves the key for the corrected hold`, async (t) => {
+    const { ledger } = await bankOf(t);
+    const refusal = { code: 'INVALID', outcome: 'unknown', key: { named: 'hold-1', partition: 1 }, hint: /lifetime.*keep the key/ };
+    await assert.rejects(place(ledger, 'hold-1', 0), refusal);
+    assert.equal((await ledger.lookup('hold-1')).kind, 'not-yet');
+    await place(ledger, 'hold-1', 1);
+    await place(ledger, 'hold-2', undefined);
   });
 }
