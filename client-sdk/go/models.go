@@ -1330,6 +1330,9 @@ type KeyResolution struct {
 	Offset int64 `json:"offset"`
 
 	Declined *Decline `json:"declined"`
+
+	// True if the key is void because a transact of the Node.js SDK refused it.
+	IsRefused bool `json:"isRefused"`
 }
 
 // Problem is the API's Problem object. An RFC 9457 problem document.

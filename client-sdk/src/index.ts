@@ -18,6 +18,7 @@ export type {
   ErrorCode,
   KeyCommit,
   KeyInput,
+  KeyVoid,
   LeadershipTransfer,
   LeadershipTransferOptions,
   Lock,

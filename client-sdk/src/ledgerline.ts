@@ -4,7 +4,7 @@
 import type { ClusterLimits } from '../protocol/types/common.ts';
 import type { LogEntry } from '../protocol/types/storage.ts';
 import { type AccountReaders, accountsPartition, LedgerAccounts } from './accounts/accounts.ts';
-import { ownTransaction } from './accounts/own-transaction.ts';
+import { ownTransaction, readableTransaction } from './accounts/own-transaction.ts';
 import { clusterActivity } from './admin/activity.ts';
 import { transferLeadership } from './admin/leadership.ts';
 import { changeMembers, clusterMembers } from './admin/members.ts';
@@ -110,14 +110,19 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
         this.#checkOpen();
         return stored.read(key, offset, options);
       },
-      lookup: (key, options) => this.lookup(key, { ...options, linearizable: true }),
-      resolve: (key, options) => this.resolve(key, options),
+      lookup: (key, options) => this.#keyCalls.lookupUse(key, options),
+      resolve: (key, options) => this.#keyCalls.resolveUse(key, options),
       limits: () => this.limits,
       checkOpen: () => this.#checkOpen(),
       checkAcceptsWrites: () => this.#checkAcceptsWrites(),
     });
-    const inDoubtKeys = (partition: number) => this.#submits.inDoubtKeys(partition);
-    this.#keyCalls = new KeyCalls(context, { resolver: this.#keyResolver, inDoubtKeys, checkOpen: () => this.#checkOpen() });
+    this.#keyCalls = new KeyCalls(context, {
+      resolver: this.#keyResolver,
+      readStored: (key, offset, options) =>
+        key !== undefined && context.cluster.isScoped() ? readableTransaction(context, key, options) : stored.read(key, offset, options),
+      inDoubtKeys: (partition) => this.#submits.inDoubtKeys(partition),
+      checkOpen: () => this.#checkOpen(),
+    });
     this.#clock = new DecisionClock((options) => this.#call(options, (scope) => clusterTime(context.cluster, scope)));
   }
 
@@ -432,16 +437,17 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
   }
 
   /**
-   * Returns whether a transaction is committed under a key. A string is a named key. `not-yet` is not final: the
-   * transaction may be in flight. If neither the key nor the options name a partition, all partitions are searched.
+   * Returns whether the write with a key has taken effect: `committed`, or `void` if it was declined, refused or
+   * voided. `not-yet` is not final: the write may be in flight. A string is a named key. If neither the key nor the
+   * options name a partition, all partitions are searched.
    */
   lookup(key: string | KeyInput, options: LookupOptions = {}): Promise<LookupAnswer> {
     return this.#keyCalls.lookup(key, options);
   }
 
   /**
-   * Resolves an in-doubt transaction permanently: either it is committed, or its key gets a tombstone and nothing can
-   * commit under it. If neither the key nor the options name a partition, this applies to all partitions.
+   * Resolves an in-doubt write permanently: either it has taken effect, or its key is void and nothing can commit under
+   * it. If neither the key nor the options name a partition, this applies to all partitions.
    *
    * Also takes the error of a write, or its parsed JSON. Rejects with INVALID if that has lost its key or partition.
    * `structuredClone` and `postMessage` drop the fields of every Error, so give them `{ ...error }`.

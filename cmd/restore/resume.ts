@@ -98,7 +98,7 @@ async function pausedPartitions({ ledger, signal }: Client): Promise<number[]> {
   const paused: number[] = [];
   // The status lacks the pause of a partition that is starting. These reads also fail early if one has no quorum.
   for (const { partition } of status.partitions)
-    if ((await ledger.lookup(key, { signal, partition, linearizable: true })).kind !== 'committed') paused.push(partition);
+    if ((await ledger.lookup(key, { signal, partition, linearizable: true })).kind === 'not-yet') paused.push(partition);
   return paused;
 }
 

@@ -55,10 +55,10 @@ export async function lookupKey(ledger: Ledgerline, key: Key, options: KeyOption
   return combined([...(await lookupForms(ledger, key, options)).values()]);
 }
 
-/** A payment under either form takes precedence, and then a decline. */
+/** A payment under either form takes precedence, and then a decline or a refusal. */
 function combined(answers: readonly LookupAnswer[]): LookupAnswer {
-  const commits = answers.filter((answer) => answer.kind === 'committed');
-  return commits.find(({ isVoid }) => !isVoid) ?? commits.find(({ declined }) => declined !== undefined) ?? defined(answers[0], 'a lookup');
+  const isRejection = (answer: LookupAnswer) => answer.kind === 'void' && (answer.declined !== undefined || answer.isRefused);
+  return answers.find(({ kind }) => kind === 'committed') ?? answers.find(isRejection) ?? defined(answers[0], 'a lookup');
 }
 
 /** With the same precedence as `lookupKey`. */
@@ -75,7 +75,7 @@ export async function resolveKey(ledger: Ledgerline, key: Key, options: KeyOptio
   const resolve = (form: Key) => ledger.resolve(form, { ...options, deadlineMs: Math.max(1, Math.ceil(end - performance.now())) });
   const lookups = await lookupForms(ledger, key, options);
   const found = combined([...lookups.values()]);
-  if (found.kind === 'committed' && !found.isVoid) {
+  if (found.kind === 'committed') {
     const { isVoid: _, ...commit } = found;
     return commit;
   }
@@ -84,5 +84,5 @@ export async function resolveKey(ledger: Ledgerline, key: Key, options: KeyOptio
   const ofHeader = await resolve(second);
   if (ofHeader.kind === 'committed') return ofHeader;
   const ofLiteral = await resolve(first);
-  return ofLiteral.kind === 'void' && ofLiteral.declined === undefined ? ofHeader : ofLiteral;
+  return ofLiteral.kind === 'void' && ofLiteral.declined === undefined && !ofLiteral.isRefused ? ofHeader : ofLiteral;
 }

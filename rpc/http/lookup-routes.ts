@@ -65,7 +65,7 @@ export const LOOKUP_ROUTES: readonly Route[] = [
     operationId: 'lookupKey',
     summary: 'Look up an idempotency key',
     description:
-      'Reports whether the key is used, even by a decline. The read is linearizable. For a payment, use `getAccountTransaction`.',
+      'Reports whether the write with the key has taken effect. The read is linearizable. `getAccountTransaction` has its amounts.',
     params: z.object({ key: z.string().describe('The idempotency key.') }),
     query: keyQuery,
     responses: json(schemas.KeyLookup),

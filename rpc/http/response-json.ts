@@ -75,7 +75,7 @@ export function transactionText(transaction: VisibleTransaction): string {
 /** `partition` is the one that the request names. */
 export function keyAnswerText(answer: LookupAnswer | ResolveAnswer, partition = 1): string {
   const declined = 'declined' in answer ? answer.declined : undefined;
-  const where = answer.kind === 'committed' ? { partition: answer.partition ?? partition } : {};
+  const where = 'offset' in answer ? { partition: answer.partition ?? partition } : {};
   return JSON.stringify({ ...answer, ...where, declined: declined && declineFields(declined) });
 }
 

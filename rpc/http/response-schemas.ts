@@ -297,10 +297,15 @@ export const StateEntry = z
   .object({ key: bytes, keyBase64: base64, value: bytes, valueBase64: base64, offset: readAt })
   .meta({ id: 'StateEntry', description: 'A key of the state. Pass `offset` as `seen` to a transaction that depends on the value.' });
 
-const keyCommit = { partition: integer.optional(), offset: integer.optional(), declined: Decline.optional() };
+const keyCommit = {
+  partition: integer.optional(),
+  offset: integer.optional(),
+  declined: Decline.optional(),
+  isRefused: z.boolean().optional().describe('True if the key is `void` because a `transact` of the Node.js SDK refused it.'),
+};
 export const KeyLookup = z
-  .object({ kind: z.enum(['committed', 'not-yet']), ...keyCommit, isVoid: z.boolean().optional() })
-  .meta({ id: 'KeyLookup', description: 'A payment was made if `kind` is `committed` and `isVoid` is false. `not-yet` is not final.' });
+  .object({ kind: z.enum(['committed', 'void', 'not-yet']), ...keyCommit, isVoid: z.boolean().optional() })
+  .meta({ id: 'KeyLookup', description: 'Only `committed` has taken effect. A decline is `void`, and `not-yet` is not final.' });
 export const KeyResolution = z
   .object({ kind: z.enum(['committed', 'void']), ...keyCommit })
   .meta({ id: 'KeyResolution', description: 'The final outcome of a key. After `void`, nothing can commit under it.' });

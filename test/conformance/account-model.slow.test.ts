@@ -109,7 +109,12 @@ class History {
     const keyed = [...this.#byKey].filter(([, { call }]) => call.call !== 'open');
     const checks = keyed.map(([key, { offset, outcome }]) => async () => {
       const declined = 'declined' in outcome ? outcome : undefined;
-      assert.deepEqual(await ledger.lookup(key), { kind: 'committed', offset, isVoid: declined !== undefined, ...declined });
+      assert.deepEqual(await ledger.lookup(key), {
+        kind: declined === undefined ? 'committed' : 'void',
+        offset,
+        isVoid: declined !== undefined,
+        ...declined,
+      });
       assert.deepEqual(await ledger.resolve(key), declined === undefined ? { kind: 'committed', offset } : { kind: 'void', ...declined });
     });
     const orders = this.#calls.map((call) => async () => {

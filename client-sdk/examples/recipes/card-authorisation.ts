@@ -135,7 +135,7 @@ async function reverseClearing(ledger: Ledgerline, key: string, { user, amount, 
 async function isReadable(ledger: Ledgerline, key: string) {
   const { partition } = ledger.accounts();
   const answer = await ledger.lookup(key, { partition, linearizable: true });
-  if (answer.kind !== 'committed') return false;
+  if (answer.kind === 'not-yet') return false;
   for (const { id } of (await ledger.members()).members) {
     try {
       if ((await ledger.get(answer.offset, { partition, node: id })) !== undefined) return true;

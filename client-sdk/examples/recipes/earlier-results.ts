@@ -43,7 +43,8 @@ export async function earlierCheckout(accounts: Accounts, { key, marker, legs }:
 export async function earlierRefund(accounts: Accounts, { key, of, amount, isLegacy }: Refund & { isLegacy: boolean }) {
   const first = await accounts.transaction(key);
   if (first === undefined && isLegacy) return 'legacy payment';
-  if (first?.status !== 'committed') throw errorOf(key, first);
+  if (first === undefined || (first.status !== 'committed' && first.type !== 'transact.answer'))
+    throw errorOf(key, first);
   const payment = await accounts.transaction(of);
   const paid = payment !== undefined && payment.offset < first.offset ? payment.legs : [];
   if (first.type === 'transact.answer') return paid.length === 0 ? 'unknown payment' : 'not refundable';

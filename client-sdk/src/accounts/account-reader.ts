@@ -13,7 +13,6 @@ import type {
 } from '../../protocol/codec-account-reads.ts';
 import { ACCOUNT_READ_IDS_MAX } from '../../protocol/codec-account-reads.ts';
 import { type ByteString, textOfBytes } from '../../protocol/messages-accounts.ts';
-import { ANSWER_TYPE } from '../../protocol/transaction.ts';
 import type { CallOptions } from '../api/api.ts';
 import type { AccountKey } from '../api/api-account-inputs.gen.ts';
 import type {
@@ -379,7 +378,7 @@ export class AccountReader {
         if (isBeyondTimes) continue;
         const transaction = transactionOf(logged, source);
         // Like a decline, a refused `transact` must not be mistaken for the payment.
-        if (transaction.type === ANSWER_TYPE && !query.declined) continue;
+        if (transaction.status !== 'committed' && !query.declined) continue;
         left--;
         yield transaction;
       }

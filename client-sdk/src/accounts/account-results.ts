@@ -15,6 +15,7 @@ import { WireReader } from '../../protocol/wire.ts';
 import type { Account, AccountAssetTotals, AccountGrant, AccountStatementLine, AccountTransaction } from '../api/api-account-reads.ts';
 import type { CursorFormatter } from '../input/cursor.ts';
 import { publicKey, publicRef, publicTags, setLinks, withAnnotations } from '../read/account-annotations.ts';
+import { isStoredRefusal } from '../submit/stored-refusal.ts';
 
 /** The partition of a page, and the formatter of its cursors. */
 export interface PageSource {
@@ -86,7 +87,7 @@ export function lineOf(line: WireStatementLine, cursor: string, { partition, cur
 /** Throws WireError. */
 export function transactionOf(logged: WireLoggedTransaction, { partition, cursors }: PageSource): AccountTransaction {
   const { offset, timestamp, entry, outcome, reversedBy, reversible, reversalOffsets } = logged;
-  const { key, type, data } = parseVisible(logged.transaction);
+  const { key, type, data, deltas } = parseVisible(logged.transaction);
   const received = receivedOutcome(outcome);
   const decoded = effectsOf(received);
   const annotations = annotationsOf(received);
@@ -97,7 +98,12 @@ export function transactionOf(logged: WireLoggedTransaction, { partition, cursor
   const assets = logged.assets.map(({ id, asset }) => [textOfBytes(id), textOfBytes(asset)] as const);
   const isFinal = reversedBy !== undefined || annotations.reinstates.length > 0;
   return withJsonAmounts({
-    status: 'declined' in decoded ? 'declined' : type === VOID_TYPE ? 'void' : 'committed',
+    status:
+      'declined' in decoded
+        ? 'declined'
+        : type === VOID_TYPE || isStoredRefusal({ type, data, deltas, legs, holds })
+          ? 'void'
+          : 'committed',
     offset,
     cursor: cursors.cursorAt(offset, entry) ?? '',
     ...(key && data && { key: publicKey(key, partition), data: Buffer.from(data) }),

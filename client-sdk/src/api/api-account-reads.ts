@@ -134,8 +134,8 @@ export interface AccountStatementLine extends Pick<AccountAnnotations, 'effectiv
 /** A transaction, a decline or a void, with everything that the log records about its effect on accounts. */
 export interface AccountTransaction extends Omit<AccountAnnotations, 'tags'>, Omit<AccountEffects, 'created'> {
   /**
-   * Only a `committed` transaction can have moved money. A `transact` that refused its request is also `committed`,
-   * with the type `transact.answer` and no legs.
+   * Only a `committed` transaction has taken effect. A `transact` that refused or wrote nothing is `void`, and has the
+   * type `transact.answer`.
    */
   readonly status: 'committed' | 'declined' | 'void';
   /** The offset of the transaction. */

@@ -183,7 +183,7 @@ export interface CommittedTransaction extends Partial<AccountEffects>, Partial<A
   readonly assets?: Readonly<Record<string, string>>;
 }
 
-/** The position of the transaction that is committed under an idempotency key. */
+/** The write with an idempotency key has taken effect. */
 export interface KeyCommit {
   readonly kind: 'committed';
   /** The offset of the transaction. */
@@ -192,10 +192,25 @@ export interface KeyCommit {
   readonly partition?: number;
 }
 
-/** The result of `lookup()`: the key has a transaction or a tombstone (`isVoid`), or has none yet. */
-export type LookupAnswer = (KeyCommit & { readonly isVoid: boolean; readonly declined?: AccountDecline }) | { readonly kind: 'not-yet' };
-/** The result of `resolve()`: the transaction is committed, or the key is void and nothing can commit under it. */
-export type ResolveAnswer = KeyCommit | { readonly kind: 'void'; readonly declined?: AccountDecline };
+/** No write with an idempotency key has taken effect, and none ever will. */
+export interface KeyVoid {
+  readonly kind: 'void';
+  /** Set if the write was declined. */
+  readonly declined?: AccountDecline;
+  /**
+   * Set if the key holds the result of a `transact` that refused or wrote nothing. Repeat that call to get the result.
+   * Once the result is compacted, the key is reported as `committed`.
+   */
+  readonly isRefused?: true;
+}
+
+/** The result of `lookup()`. Only `committed` has taken effect, and only `not-yet` can still change. */
+export type LookupAnswer =
+  | (KeyCommit & { readonly isVoid: false; readonly declined?: never })
+  | (KeyVoid & Omit<KeyCommit, 'kind'> & { readonly isVoid: true })
+  | { readonly kind: 'not-yet' };
+/** The result of `resolve()`, which is final. */
+export type ResolveAnswer = KeyCommit | KeyVoid;
 
 /** The storage status of one partition on one node. */
 export interface StorageStatus {

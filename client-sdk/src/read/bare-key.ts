@@ -1,8 +1,7 @@
 // `lookup` and `resolve` for a bare key, one that names no partition, in a cluster with several partitions. The calls
 // to a single partition are in key-calls.ts.
 
-import type { AccountDecline } from '../../protocol/types/account-effects.ts';
-import type { KeyInput, LookupAnswer, ResolveAnswer } from '../api/api.ts';
+import type { KeyInput, KeyVoid, LookupAnswer, ResolveAnswer } from '../api/api.ts';
 import { invalid, LedgerlineError } from '../api/errors.ts';
 
 const UNRESOLVED_HINT = 'the transaction may be in the log of any partition: call `resolve(error.key)` until it returns';
@@ -30,8 +29,8 @@ interface Commit {
 /**
  * A commit in partition 1 takes precedence, and needs no call to the others. Otherwise a single commit elsewhere is
  * returned, and several are INVALID. A void is reported only if it is in partition 1: `resolveEverywhere` writes that
- * one last, so an interrupted `resolve` never appears complete. A decline in any partition is reported if no partition
- * has a commit.
+ * one last, so an interrupted `resolve` never appears complete. A decline or a refusal in any partition is reported if
+ * no partition has a commit.
  */
 export async function lookupEverywhere(calls: BareKeyCalls): Promise<LookupAnswer> {
   try {
@@ -47,25 +46,30 @@ async function findEverywhere(calls: BareKeyCalls): Promise<LookupAnswer> {
     if (!LedgerlineError.is(error) || error.code !== 'KEY_EXPIRED') throw error;
     return { kind: 'expired', error } as const;
   });
-  if (first.kind === 'committed' && !first.isVoid) return first;
-  const declines: (LookupAnswer | undefined)[] = first.kind === 'committed' && first.declined !== undefined ? [first] : [];
+  if (first.kind === 'committed') return first;
+  const rejections: (LookupAnswer | undefined)[] = first.kind === 'void' && isRejection(first) ? [first] : [];
   const commit = await commitInOtherPartitions(calls, async (partition) => {
     const answer = await calls.lookup(partition);
-    if (answer.kind === 'committed' && answer.declined !== undefined) declines[partition] = { ...answer, partition };
-    return answer.kind === 'committed' && !answer.isVoid ? answer.offset : undefined;
+    if (answer.kind === 'void' && isRejection(answer)) rejections[partition] = { ...answer, partition };
+    return answer.kind === 'committed' ? answer.offset : undefined;
   });
   if (commit !== undefined) return { kind: 'committed', isVoid: false, ...commit };
-  const decline = declines.find((answer) => answer !== undefined);
-  if (decline !== undefined) return decline;
+  const rejection = rejections.find((answer) => answer !== undefined);
+  if (rejection !== undefined) return rejection;
   if (first.kind === 'expired') throw first.error;
   return first;
+}
+
+/** Whether a write has used the key, and not `resolve`. */
+function isRejection({ declined, isRefused }: KeyVoid): boolean {
+  return declined !== undefined || isRefused === true;
 }
 
 /** Returns `void` only after every partition has confirmed it. Writes nothing if the key is already committed. */
 export async function resolveEverywhere(calls: BareKeyCalls): Promise<ResolveAnswer> {
   try {
     const found = await findEverywhere(calls);
-    if (found.kind === 'committed' && !found.isVoid) {
+    if (found.kind === 'committed') {
       const { isVoid: _, ...answer } = found;
       // `readKeys` allows the lookup of another caller's key. Only the node knows whether this caller may resolve it.
       if (calls.isScoped()) await calls.resolve(answer.partition ?? 1);
@@ -79,23 +83,22 @@ export async function resolveEverywhere(calls: BareKeyCalls): Promise<ResolveAns
 }
 
 async function voidEverywhere(calls: BareKeyCalls): Promise<ResolveAnswer> {
-  let voids = 0;
-  const declines: (AccountDecline | undefined)[] = [];
+  /** By partition. */
+  const voids: (KeyVoid | undefined)[] = [];
   const committedAt = async (partition: number): Promise<number | undefined> => {
     if (!(await calls.mayBelongTo(partition))) return undefined;
     const answer = await calls.resolve(partition);
     if (answer.kind === 'committed') return answer.offset;
-    voids++;
-    declines[partition] = answer.declined;
+    voids[partition] = answer;
     return undefined;
   };
   const commit = await commitInOtherPartitions(calls, committedAt);
   if (commit !== undefined) return { kind: 'committed', ...commit };
   const offset = await committedAt(1);
   if (offset !== undefined) return { kind: 'committed', offset };
-  if (voids === 0) throw invalid('the key was generated for a longer log than any partition has: check that it belongs to this cluster');
-  const declined = declines.find((decline) => decline !== undefined);
-  return declined === undefined ? { kind: 'void' } : { kind: 'void', declined };
+  if (voids.length === 0)
+    throw invalid('the key was generated for a longer log than any partition has: check that it belongs to this cluster');
+  return voids.find((answer) => answer !== undefined && isRejection(answer)) ?? { kind: 'void' };
 }
 
 /** Queries partitions 2 and up concurrently. Returns `undefined` only if all of them responded without a commit. */

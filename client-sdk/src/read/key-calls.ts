@@ -1,5 +1,6 @@
 // The public `lookup` and `resolve`: checks the key, chooses its partition or all of them, and keeps the outcome of an
 // error `unknown` while an earlier call under the key is in doubt. The requests are in key-resolver.ts.
+// A node reports whether a key is used, whereas these calls report whether its write has taken effect.
 
 import { creationOffsetOf } from '../../protocol/generated-key.ts';
 import type { WireKey } from '../../protocol/messages.ts';
@@ -11,12 +12,16 @@ import { checkNoAsOf } from '../input/as-of.ts';
 import { type FailedCall, isFailedCall, keyOfError } from '../input/error-key.ts';
 import { maybeBareKey, partitionedKey } from '../input/keys.ts';
 import type { InDoubtKeys } from '../submit/in-doubt-keys.ts';
+import type { KeyUse, RetryCalls } from '../submit/retries.ts';
+import { isStoredRefusal } from '../submit/stored-refusal.ts';
 import { type BareKeyCalls, lookupEverywhere, resolveEverywhere } from './bare-key.ts';
 import { endOfLog } from './end-of-log.ts';
 import type { KeyResolver } from './key-resolver.ts';
 
 export interface KeyCallParts {
   readonly resolver: KeyResolver;
+  /** Must serve every key that the caller may look up. */
+  readonly readStored: RetryCalls['readStored'];
   /** `undefined` if the client has submitted nothing to the partition. */
   inDoubtKeys(partition: number): InDoubtKeys | undefined;
   /** Throws CLOSED. */
@@ -37,7 +42,25 @@ export class KeyCalls {
     checkNoAsOf(options, 'compare the `offset` of the result instead');
     const bare = this.#maybeBare(key, options);
     if (bare !== undefined) return lookupEverywhere(bare);
-    return this.#inPartition(key, options, (scope, wire) => this.#parts.resolver.lookup(scope, wire, options));
+    return this.#inPartition(key, options, async (scope, wire) => {
+      const use = await this.#parts.resolver.lookup(scope, wire, options);
+      if (use.kind === 'not-yet') return use;
+      if (use.isVoid) return { ...use, kind: 'void', isVoid: true };
+      const { offset } = use;
+      return (await this.#isRefused(scope, offset, options))
+        ? { kind: 'void', offset, isVoid: true, isRefused: true }
+        : { kind: 'committed', offset, isVoid: false };
+    });
+  }
+
+  /** A linearizable read of whether the key is used in its partition. */
+  lookupUse(key: KeyInput, options: PartitionOptions): Promise<KeyUse> {
+    return this.#inPartition(key, options, (scope, wire) => this.#parts.resolver.lookup(scope, wire, { linearizable: true }));
+  }
+
+  /** Voids the key in its partition, unless it is used. */
+  resolveUse(key: KeyInput, options: PartitionOptions): Promise<ResolveAnswer> {
+    return this.#inPartition(key, options, (scope, wire) => this.#settle(scope, wire));
   }
 
   async resolve(given: string | KeyInput | FailedCall, options: PartitionOptions): Promise<ResolveAnswer> {
@@ -55,10 +78,34 @@ export class KeyCalls {
     const bare = this.#maybeBare(key, options);
     if (bare !== undefined) return resolveEverywhere(bare);
     return this.#inPartition(key, options, async (scope, wire) => {
-      const answer = await this.#parts.resolver.resolve(scope, wire);
-      this.#parts.inDoubtKeys(scope.partition)?.note(scope.key, 'committed');
-      return answer;
+      const answer = await this.#settle(scope, wire);
+      if (answer.kind === 'void') return answer;
+      const isRefused = await this.#isRefused(scope, answer.offset, options).catch((error: unknown) => {
+        // The key is used, so the error must not suggest that nothing was written.
+        throw LedgerlineError.is(error) && scope.key !== undefined ? asUnknown(error, scope.key) : error;
+      });
+      return isRefused ? { kind: 'void', isRefused } : answer;
     });
+  }
+
+  async #settle(scope: CallScope, wire: WireKey): Promise<ResolveAnswer> {
+    const answer = await this.#parts.resolver.resolve(scope, wire);
+    this.#parts.inDoubtKeys(scope.partition)?.note(scope.key, 'committed');
+    return answer;
+  }
+
+  /** A compacted transaction counts as a commit: reporting a payment as void would cause a second one. */
+  async #isRefused({ key, partition, remainingMs }: CallScope, offset: number, { signal }: PartitionOptions): Promise<boolean> {
+    // `transact` stores a result only under a named key.
+    if (key === undefined || !('named' in key)) return false;
+    try {
+      const stored = await this.#parts.readStored(key, offset, { partition, signal, deadlineMs: Math.max(1, Math.ceil(remainingMs)) });
+      if (stored === undefined) throw new LedgerlineError('PROTOCOL', `offset ${offset} is committed, but was not found`);
+      return isStoredRefusal(stored);
+    } catch (error) {
+      if (LedgerlineError.is(error) && error.code === 'COMPACTED') return false;
+      throw error;
+    }
   }
 
   #checkGuards(call: 'lookup' | 'resolve', given: string | KeyInput, options: PartitionOptions): void {

@@ -1,16 +1,17 @@
-// Implements `lookup` and `resolve` in one partition: queries the leader, and searches the log if the key has expired.
+// Asks whether a key is used in one partition: queries the leader, and searches the log if the key has expired.
 
 import { publicDecline } from '../../protocol/account-outcome.ts';
 import { decodeLookupResponse, decodeResolveResponse, encodeLookupRequest, encodeResolveRequest } from '../../protocol/codec.ts';
 import { creationOffsetOf } from '../../protocol/generated-key.ts';
 import type { WireKey } from '../../protocol/messages.ts';
 import type { AccountDecline } from '../../protocol/types/account-effects.ts';
-import type { CommittedTransaction, LookupAnswer, LookupOptions, ResolveAnswer } from '../api/api.ts';
+import type { CommittedTransaction, LookupOptions, ResolveAnswer } from '../api/api.ts';
 import { LedgerlineError } from '../api/errors.ts';
 import { type CallScope, type ClientContext, withScope } from '../cluster/call-scope.ts';
 import { callLeader } from '../cluster/leader-call.ts';
 import { type KeySearchOptions, type KeySearchResult, searchKey } from '../submit/expired-key.ts';
 import { refusalError } from '../submit/refusal-errors.ts';
+import type { KeyUse } from '../submit/retries.ts';
 import { endOfLog } from './end-of-log.ts';
 import { linearizableLookup } from './linearizable-lookup.ts';
 
@@ -26,7 +27,7 @@ export class KeyResolver {
     this.#read = read;
   }
 
-  async lookup(scope: CallScope, key: WireKey, { linearizable }: LookupOptions): Promise<LookupAnswer> {
+  async lookup(scope: CallScope, key: WireKey, { linearizable }: LookupOptions): Promise<KeyUse> {
     const { cluster } = this.#context;
     const request = () => encodeLookupRequest({ hello: cluster.hello(), partition: scope.partition, key });
     const answer = await (linearizable === true
@@ -97,7 +98,7 @@ export class KeyResolver {
 function committedAnswer(
   { offset, isVoid }: Pick<CommittedTransaction, 'offset' | 'isVoid'>,
   declined: AccountDecline | undefined,
-): LookupAnswer {
+): KeyUse {
   return declined === undefined ? { kind: 'committed', offset, isVoid } : { kind: 'committed', offset, isVoid, declined };
 }
 

@@ -1,13 +1,13 @@
 // Resolves the keys in `replaces`, and decides whether the new attempt may be sent. docs/internals/restores.md has the
 // safety argument, and input/replaced-keys.ts validates the list.
 import { isUtf8 } from 'node:buffer';
-import { ANSWER_TYPE } from '../../protocol/transaction.ts';
 import type { CallOptions, KeyInput } from '../api/api.ts';
 import { LedgerlineError } from '../api/errors.ts';
 import type { CallScope } from '../cluster/call-scope.ts';
 import { shown } from '../input/arguments.ts';
 import type { NamedKey, Replacement } from '../input/replaced-keys.ts';
-import type { KeyReadOptions, RetryCalls, StoredTransaction } from './retries.ts';
+import type { KeyReadOptions, RetryCalls } from './retries.ts';
+import { isStoredRefusal } from './stored-refusal.ts';
 
 /** The keys of one write that are resolved at once, so that a long list does not flood the leader. */
 const RESOLVES_MAX = 16;
@@ -56,17 +56,11 @@ async function resolveAttempt(calls: RetryCalls, key: NamedKey, options: () => K
     const { offset } = answer;
     const stored = await calls.readStored(key, offset, options());
     if (stored === undefined) throw new LedgerlineError('PROTOCOL', `offset ${offset} is committed, but was not found`);
-    return isRefusal(stored) ? { kind: 'unpaid' } : { kind: 'paid', key, offset };
+    return isStoredRefusal(stored) ? { kind: 'unpaid' } : { kind: 'paid', key, offset };
   } catch (cause) {
     if (!LedgerlineError.is(cause)) throw cause;
     return { kind: 'unknown', key, cause };
   }
-}
-
-/** The type alone is no proof, because any write can have it. */
-function isRefusal({ type, deltas, legs = [], holds = [] }: StoredTransaction): boolean {
-  const hasOnlyResult = deltas.length === 1 && deltas[0]?.kind === 'record' && legs.length + holds.length === 0;
-  return type === ANSWER_TYPE && hasOnlyResult;
 }
 
 function alreadyPaidError(key: KeyInput, { key: paid, offset }: Finding & { readonly kind: 'paid' }): LedgerlineError {

@@ -2,14 +2,14 @@
 // KEY_REUSED. The version of the type may differ, and older clients wrote payloads without removing the fields that the
 // schema strips. `transact` compares its `request` instead: see transact/first-answer.ts.
 
-import type { AccountEffects } from '../../protocol/types/account-effects.ts';
+import type { AccountDecline, AccountEffects } from '../../protocol/types/account-effects.ts';
 import type {
   CallOptions,
   CommittedTransaction,
   Delta,
   DeltaInput,
+  KeyCommit,
   KeyInput,
-  LookupAnswer,
   ReadOptions,
   ResolveAnswer,
   RetryInput,
@@ -26,6 +26,9 @@ import type { RetryCheck, SubmitCall } from './submit-call.ts';
 export type StoredTransaction = Omit<CommittedTransaction, 'term'>;
 export type KeyReadOptions = CallOptions & { readonly partition: number };
 
+/** Whether a key is used, as a node reports it: `committed` includes a void, a decline and a refusal of `transact`. */
+export type KeyUse = (KeyCommit & { readonly isVoid: boolean; readonly declined?: AccountDecline }) | { readonly kind: 'not-yet' };
+
 export interface RetryCalls {
   readonly payloads: Payloads;
   get(offset: number, options: ReadOptions): Promise<CommittedTransaction | undefined>;
@@ -35,7 +38,8 @@ export interface RetryCalls {
   /** Reads the transaction at `offset`, which holds `key`. */
   readStored(key: KeyInput | undefined, offset: number, options: KeyReadOptions): Promise<StoredTransaction | undefined>;
   /** Must be linearizable. */
-  lookup(key: KeyInput, options: CallOptions): Promise<LookupAnswer>;
+  lookup(key: KeyInput, options: CallOptions): Promise<KeyUse>;
+  /** As with `lookup`, a refusal of `transact` is `committed`. */
   resolve(key: KeyInput, options: CallOptions): Promise<ResolveAnswer>;
   /** Sends the input as it is, without applying a schema. */
   submit(input: (TransactionInput | RetryInput) & WithAccountOperations, options: CallOptions, retry?: RetryCheck): Promise<SubmitReceipt>;

@@ -153,7 +153,7 @@ export class LedgerTransfers implements Transfers {
   }
 
   async #resume({ payment, receipt }: Debit, limits: RemainingOptions): Promise<'paid' | 'returned'> {
-    const isReturned = receipt.duplicate && (await this.#ledger.lookup(this.#returnKeyOf(payment), limits())).kind === 'committed';
+    const isReturned = receipt.duplicate && (await this.#ledger.lookup(this.#returnKeyOf(payment), limits())).kind !== 'not-yet';
     return isReturned ? 'returned' : this.#complete(payment, limits);
   }
 
@@ -214,7 +214,8 @@ export class LedgerTransfers implements Transfers {
         cause,
       });
     });
-    if (settled.kind === 'void') throw new LedgerlineError('VOID', 'the result was lost in a crash: nothing was paid', { key });
+    if (settled.kind === 'void' && !settled.isRefused)
+      throw new LedgerlineError('VOID', 'the result was lost in a crash: nothing was paid', { key });
   }
 
   /** Runs the steps after the debit. Safe to run repeatedly and concurrently. */
@@ -263,12 +264,13 @@ export class LedgerTransfers implements Transfers {
       if (!isSettled && this.#isReconciling) await this.#checkDecided(key, limits);
     }
     // Another instance may have decided differently. Resolving the key yields its single, final outcome.
-    return (await this.#ledger.resolve(key, limits())).kind === 'committed';
+    const settled = await this.#ledger.resolve(key, limits());
+    return settled.kind === 'committed' || settled.isRefused === true;
   }
 
   /** The credit may have succeeded before the restore, and a void of its key would return that payment. */
   async #checkDecided(key: KeyInput, limits: RemainingOptions): Promise<void> {
-    if ((await this.#ledger.lookup(key, { ...limits(), linearizable: true })).kind === 'committed') return;
+    if ((await this.#ledger.lookup(key, { ...limits(), linearizable: true })).kind !== 'not-yet') return;
     const decision = `if the payment was returned before the restore, resolve the key ${JSON.stringify(key)}`;
     throw new LedgerlineError('WOULD_DECLINE', `\`credit\` has refused it, which a client with \`reconcile\` does not record; ${decision}`);
   }

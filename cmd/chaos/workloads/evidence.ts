@@ -64,7 +64,10 @@ export async function resolveUnknown({
 async function isCommittedAsGenerated(ledger: Ledgerline, { key, partition }: HistoryKey, options: CallOptions): Promise<boolean> {
   const lookup = ledger.lookup({ generated: Buffer.from(key, 'hex') }, { ...options, partition, linearizable: true });
   // `resolve` records the failure if the cluster does not respond.
-  return (await lookup.catch(() => undefined))?.kind === 'committed';
+  return lookup.then(
+    ({ kind }) => kind !== 'not-yet',
+    () => false,
+  );
 }
 
 /** `isGenerated` is absent if the key may be of either kind. */

@@ -22,7 +22,7 @@ export async function sampleKeys(ledger: Ledgerline, call: { readonly partition:
       // Generated keys expire.
       if (key === undefined || 'generated' in key) continue;
       const answer = await ledger.lookup(key, { ...call, linearizable: true });
-      if (answer.kind === 'committed' && answer.offset === offset) found++;
+      if (answer.kind !== 'not-yet' && answer.offset === offset) found++;
       else forgotten.push(offset);
       break;
     }

@@ -84,7 +84,12 @@ export class Recorder {
       // The upgrade test also uses the client of the first release, which does not accept a bare string.
       const handle: KeyInput = isGenerated ? { generated: Buffer.from(key, 'hex') } : { named: key };
       const answer = await client.ledger.resolve(handle, { ...options, partition });
-      return answer.kind === 'committed' ? { result: 'committed', offset: answer.offset } : { result: 'void' };
+      // The checker compares the result with the log, in which the refusal of a `transact` is a transaction.
+      const logged =
+        answer.kind === 'void' && answer.isRefused
+          ? await client.ledger.lookup(handle, { ...options, partition, linearizable: true })
+          : answer;
+      return 'offset' in logged ? { result: 'committed', offset: logged.offset } : { result: 'void' };
     });
   }
 }

@@ -61,8 +61,8 @@ export async function runTransaction(args: ArgumentsOf<typeof TRANSACTION>, cont
       ...annotationRows(found, timeZone),
     ];
     render.jsonDocument(jsonText(accountTransactionFields(found)), () => fieldsText(rows));
-    // A `transact` that refused its request is committed, but a script must not mistake it for a payment.
-    return found.type === 'transact.answer' ? EXIT.declined : EXIT_OF_STATUS[found.status];
+    const isRefused = found.status === 'void' && found.type === 'transact.answer';
+    return isRefused ? EXIT.declined : EXIT_OF_STATUS[found.status];
   });
 }
 

@@ -138,7 +138,7 @@ export const HEALTH = command('health', 'Run a health check on each node of the 
 });
 export type HealthArguments = ArgumentsOf<typeof HEALTH>;
 
-export const LOOKUP = command('lookup <key>', 'Check whether an idempotency key is used; for a payment, use `accounts transaction`', {
+export const LOOKUP = command('lookup <key>', 'Check whether the write with an idempotency key has taken effect', {
   key: KEY,
   ...SHARED,
   ...KEY_FORMS,

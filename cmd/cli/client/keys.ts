@@ -1,6 +1,6 @@
-// `ledgerline lookup` and `ledgerline resolve`: report whether a key is committed, in one partition or in any.
+// `ledgerline lookup` and `ledgerline resolve`: report whether the write with a key has taken effect, in one partition or in any.
 
-import type { KeyCommit } from '@ledgerline/client';
+import type { KeyCommit, KeyVoid } from '@ledgerline/client';
 import { keyJson } from '../../../rpc/formats/transaction-json.ts';
 import { EXIT, type ExitCode } from '../../shared/exit.ts';
 import { type Context, withClient } from '../common/context.ts';
@@ -14,16 +14,15 @@ export async function runLookup(args: KeyArguments, context: Context): Promise<E
   const key = parseKey(args.key, args);
   const requested = args.partition === undefined ? undefined : parsePartition(args.partition);
   return withClient(context, args, async ({ ledger, render, signal }) => {
-    const answer = await ledger.lookup(key, { partition: requested, signal });
-    const committed = answer.kind === 'committed';
-    const isVoid = committed && answer.isVoid;
-    const offset = committed ? answer.offset : null;
+    const answer = await ledger.lookup(key, { partition: requested, signal, linearizable: true });
+    const offset = answer.kind === 'not-yet' ? null : answer.offset;
     const partition = requested ?? ('partition' in answer ? answer.partition : 1);
     const where = requested === undefined ? '' : ` in partition ${requested}`;
-    render.document({ key: keyJson(key), partition, state: answer.kind, offset, void: isVoid }, () => {
-      if (!committed)
+    render.document({ key: keyJson(key), partition, state: answer.kind, offset, void: answer.kind === 'void' }, () => {
+      if (answer.kind === 'not-yet')
         return `not-yet: no committed transaction has this key so far${where} (it may still commit; \`ledgerline resolve\` returns the final outcome)`;
-      return isVoid ? `void at offset ${answer.offset}: nothing can ever commit under this key${where}` : committedText(answer);
+      if (answer.kind === 'committed') return committedText(answer);
+      return `void at offset ${answer.offset}${causeText(answer)}: nothing can ever commit under this key${where}`;
     });
     return EXIT.ok;
   });
@@ -41,16 +40,21 @@ export async function runResolve(args: KeyArguments, context: Context): Promise<
     const offset = answer.kind === 'committed' ? answer.offset : null;
     const partition = requested ?? ('partition' in answer ? answer.partition : 1);
     render.document({ key: keyJson(key), partition, state: answer.kind, offset }, () =>
-      answer.kind === 'committed' ? committedText(answer) : voidText(requested),
+      answer.kind === 'committed' ? committedText(answer) : voidText(answer, requested),
     );
     return EXIT.ok;
   });
 }
 
 /** The key may be committed in another partition than the requested one. */
-function voidText(partition: number | undefined): string {
-  if (partition === undefined) return 'void: it did not commit and never will';
-  return `void: it did not commit in partition ${partition}, and never will there`;
+function voidText(answer: KeyVoid, partition: number | undefined): string {
+  if (partition === undefined) return `void${causeText(answer)}: it did not commit and never will`;
+  return `void${causeText(answer)}: it did not commit in partition ${partition}, and never will there`;
+}
+
+function causeText({ declined, isRefused }: KeyVoid): string {
+  if (declined !== undefined) return ` (declined, ${declined.reason})`;
+  return isRefused ? ' (refused by its transaction function)' : '';
 }
 
 function committedText({ offset, partition }: KeyCommit): string {

@@ -72,7 +72,7 @@ export async function findTransactions({ text, partitions, isScoped, signal }: S
   };
   const byKey = async (partition: number, key: Key): Promise<TransactionMatch | undefined> => {
     const answer = await getJson<LookupAnswer>(withQuery('v1/keys/-', { ...keyParameter(key), partition }), signal);
-    if (answer.kind !== 'committed') return undefined;
+    if (answer.kind === 'not-yet') return undefined;
     const transaction = await read(partition, answer.offset, key);
     return { by: 'key', outcome: transaction ?? { ...answer, partition }, transaction };
   };

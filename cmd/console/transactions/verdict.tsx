@@ -50,6 +50,8 @@ export interface Outcome
     'partition' | 'offset' | 'key' | 'isVoid' | 'declined' | 'legs' | 'holds' | 'created' | 'changed' | 'closedBefore' | 'forcedLegs'
   > {
   readonly type?: string;
+  /** From a key lookup. */
+  readonly isRefused?: boolean;
   /** The holds of the transaction as they are now, if they could be read. */
   readonly presentHolds?: readonly HoldDetails[];
   readonly reversedBy?: TransactionRef | undefined;
@@ -81,9 +83,15 @@ function openHoldTitle({ type, offset, presentHolds: [present] = [] }: Outcome):
   return type === 'ledgerline.account.adjust' || present !== undefined ? 'Hold adjusted' : 'Funds reserved';
 }
 
+/** A `transact` whose function refused or wrote nothing. */
+function isRefusal({ isRefused, type, legs = [], holds = [] }: Outcome): boolean {
+  return isRefused ?? (type === 'transact.answer' && legs.length + holds.length === 0);
+}
+
 export function verdictOf(outcome: Outcome): { readonly tone: Tone; readonly title: string } {
   const { declined, isVoid, reversedBy, legs = [], holds = [], presentHolds = [] } = outcome;
   if (declined !== undefined) return { tone: 'bad', title: 'Declined' };
+  if (isRefusal(outcome)) return { tone: 'bad', title: 'Refused' };
   if (isVoid) return { tone: 'neutral', title: 'Void' };
   if (isEmptyPayment(outcome)) return { tone: 'neutral', title: 'Nothing moved' };
   if (reversedBy !== undefined) return { tone: 'neutral', title: 'Reversed' };
@@ -140,6 +148,7 @@ export function Explanation({ outcome, assetOf }: { readonly outcome: Outcome; r
         <DeclineText declined={declined} partition={partition} />. No money moved. A new attempt needs a new idempotency key.
       </>
     );
+  if (isRefusal(outcome)) return <>The service refused the request, or had nothing to write. No money moved.</>;
   if (outcome.isVoid) return <>Nothing was committed under this key, and nothing ever can be. A new attempt needs a new idempotency key.</>;
   if (isEmptyPayment(outcome))
     return <>It was committed, but moved no money{outcome.key === undefined && ' in the accounts that your grant covers'}.</>;

@@ -112,7 +112,7 @@ export class RefundSender {
     const offsets = new Set<number>();
     for (const [, key] of this.#planner.originalKeys(row)) {
       const used = await ledger.lookup(key, options).catch(ignoring('FORBIDDEN', 'INVALID'));
-      if (used?.kind === 'committed') offsets.add(used.offset);
+      if (used !== undefined && used.kind !== 'not-yet') offsets.add(used.offset);
     }
     return offsets;
   }

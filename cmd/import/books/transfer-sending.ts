@@ -203,10 +203,10 @@ export class TransferSender {
     for (const id of this.#reversed.absentOriginalsOf(row)) {
       const options = { partition: accounts.partition, signal, linearizable: true };
       const found = await ledger.lookup(keyPrefix + id, options).catch(ignoring('FORBIDDEN', 'INVALID'));
-      if (found?.kind === 'committed') {
-        if (found.isVoid) return this.#withhold(row, `'${id}', which was declined or voided`);
-      } else if (unreadableLine !== undefined) return this.#withhold(row, `'${id}', which may be the skipped line ${unreadableLine}`);
-      else note(`warning: ${name}: line ${row.line}: it reverses '${id}', which is in neither the file nor the ledger`);
+      if (found?.kind === 'committed') continue;
+      if (found?.kind === 'void') return this.#withhold(row, `'${id}', which was declined or voided`);
+      if (unreadableLine !== undefined) return this.#withhold(row, `'${id}', which may be the skipped line ${unreadableLine}`);
+      note(`warning: ${name}: line ${row.line}: it reverses '${id}', which is in neither the file nor the ledger`);
     }
     return undefined;
   }

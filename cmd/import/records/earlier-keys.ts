@@ -31,7 +31,7 @@ export async function earlierKeys(items: readonly ImportLine[], options: Earlier
       if (key === undefined) continue;
       // A stale `not-yet` would commit the payment a second time.
       const answer = await ledger.lookup(key, { partition: plan.partition, signal, linearizable: true });
-      if (answer.kind === 'committed' && answer.offset <= committedBefore) found.set(record, key);
+      if (answer.kind !== 'not-yet' && answer.offset <= committedBefore) found.set(record, key);
     }
   };
   await Promise.all(Array.from({ length: LOOKUPS_IN_FLIGHT_MAX }, work));

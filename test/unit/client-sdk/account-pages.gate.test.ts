@@ -68,8 +68,9 @@ test('`transaction`, `resolve` and `lookup` report each kind of key as docs/retr
   await accounts.transfer({ key: 'Applied', ...leg });
   await assert.rejects(accounts.transfer({ key: 'Declined', ...leg }), { code: 'DECLINED' });
   await ledger.resolve('Voided');
+  await ledger.transact({ type: 'order', key: 'Refused' }, (decision) => decision.refuse('no'));
   const table = readPage('docs/retries.md#giving-up').replace(/ +/g, ' ').replaceAll('`', '');
-  for (const key of ['Applied', 'Declined', 'Voided', 'Not received yet']) {
+  for (const key of ['Applied', 'Declined', 'Refused', 'Voided', 'Not received yet']) {
     const [transaction, found] = [await accounts.transaction(key), await ledger.lookup(key)];
     const row = `| ${key} | ${transaction?.status} | ${(await ledger.resolve(key)).kind} | ${found.kind} |`;
     assert.ok(table.includes(row), row);

@@ -121,7 +121,7 @@ test('a payment leaves the clearing account once the accounts that declined ever
     await accounts.update({ key: `restrict-${at}`, ...restriction });
     const consumer = settle(testing.ledger, memoryStore());
     const key = keyOf('suspense', payment.id);
-    await until('the last step is declined', async () => (await testing.ledger.lookup(key, { partition: 1 })).kind === 'committed');
+    await until('the last step is declined', async () => (await testing.ledger.lookup(key, { partition: 1 })).kind === 'void');
     await consumer.close();
     assert.deepEqual([await statusOf(testing.ledger, payment), await inFlight()], ['in flight', 30n]);
     await accounts.update({ key: `correct-${at}`, id: restriction.id, status: 'open', max: null });

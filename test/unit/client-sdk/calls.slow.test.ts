@@ -132,7 +132,7 @@ describe('calls', () => {
     assert.deepEqual(await ledger.resolve(key), { kind: 'committed', offset: 1 });
     assert.deepEqual(await ledger.resolve({ generated: FOREIGN_KEY }), { kind: 'void' });
     assert.deepEqual(await ledger.resolve({ generated: FOREIGN_KEY }), { kind: 'void' });
-    assert.deepEqual(await ledger.lookup({ generated: FOREIGN_KEY }), { kind: 'committed', offset: 2, isVoid: true });
+    assert.deepEqual(await ledger.lookup({ generated: FOREIGN_KEY }), { kind: 'void', offset: 2, isVoid: true });
   });
 
   test('resolve and lookup settle an expired key by reading the log', async () => {

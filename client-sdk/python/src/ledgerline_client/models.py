@@ -690,6 +690,8 @@ class KeyResolution:
     partition: int | None
     offset: int | None
     declined: Decline | None
+    is_refused: bool | None
+    """True if the key is `void` because a `transact` of the Node.js SDK refused it."""
 
 
 def _decode_key_resolution(json: Any) -> KeyResolution:
@@ -698,4 +700,5 @@ def _decode_key_resolution(json: Any) -> KeyResolution:
         json.get("partition"),
         json.get("offset"),
         None if (value := json.get("declined")) is None else _decode_decline(value),
+        json.get("isRefused"),
     )

@@ -147,7 +147,7 @@ describe('account writes', () => {
     assert.deepEqual([offset, duplicate], [1, true]);
     node.lookupScript = () => refused('KEY_EXPIRED');
     node.resolveScript = () => refused('KEY_EXPIRED');
-    assert.deepEqual(await ledger.lookup(key ?? ''), { kind: 'committed', offset: 1, isVoid: true, declined });
+    assert.deepEqual(await ledger.lookup(key ?? ''), { kind: 'void', offset: 1, isVoid: true, declined });
     assert.deepEqual(await ledger.resolve(key ?? ''), { kind: 'void', declined });
   });
 

@@ -39,7 +39,7 @@ test('every single write voids its earlier attempts first, or reports the one th
   for (const [key, write] of Object.entries(writes)) {
     const attempt = { key, replaces: [`first-${key}`] };
     const offset = (await write(attempt))?.offset ?? 0;
-    assert.deepEqual(await ledger.lookup(`first-${key}`), { kind: 'committed', offset: offset - 1, isVoid: true }, key);
+    assert.deepEqual(await ledger.lookup(`first-${key}`), { kind: 'void', offset: offset - 1, isVoid: true }, key);
     assert.equal((await write(attempt))?.offset, offset);
     const paid = { code: 'ALREADY_PAID', outcome: 'none', retryable: false, paidKey: key, offset, key: { named: 'next', partition: 1 } };
     await assert.rejects(write({ key: 'next', replaces: [...attempt.replaces, key] }), paid);

@@ -56,7 +56,7 @@ test('transaction distinguishes a decline, a void and a plain transaction', asyn
   const found = await accounts.transaction('no');
   assert.deepEqual([found?.status, found?.tags, found?.legs, found?.declined], ['declined', ORDER, [], { ...declined, ...TOO_MUCH }]);
   assert.equal(json(found).declined.amount, '1000');
-  assert.deepEqual(await ledger.lookup('no'), { kind: 'committed', offset, isVoid: true, declined });
+  assert.deepEqual(await ledger.lookup('no'), { kind: 'void', offset, isVoid: true, declined });
   await ledger.resolve('void');
   assert.equal((await accounts.transaction('void'))?.status, 'void');
   const plain = await ledger.submit({ type: 'note', data: 'x' });

@@ -76,7 +76,7 @@ test('a decline stays under its key, and is a void to lookup and resolve', async
   const again = await declineOf(accounts.transfer({ key: first.key ?? '', ...TOO_MUCH }), 'INSUFFICIENT_FUNDS');
   assert.deepEqual([again.offset, again.duplicate], [3, true]);
   for (const linearizable of [false, true])
-    assert.deepEqual(await ledger.lookup('k', { linearizable }), { kind: 'committed', offset: 3, isVoid: true, declined: NO_FUNDS });
+    assert.deepEqual(await ledger.lookup('k', { linearizable }), { kind: 'void', offset: 3, isVoid: true, declined: NO_FUNDS });
   assert.deepEqual(await ledger.resolve('k'), { kind: 'void', declined: NO_FUNDS });
 });
 
@@ -131,7 +131,7 @@ test('a key without a partition finds a decline in any partition, unless another
   const second = ledger.accounts({ partition: 2 });
   assert.match((await declineOf(second.transfer({ key: 'k', ...PAY }), 'UNKNOWN_ACCOUNT')).hint, /partition 2/);
   const declined = { reason: 'UNKNOWN_ACCOUNT', leg: 0, account: 'alice' };
-  assert.deepEqual(await ledger.lookup('k'), { kind: 'committed', offset: 1, isVoid: true, declined, partition: 2 });
+  assert.deepEqual(await ledger.lookup('k'), { kind: 'void', offset: 1, isVoid: true, declined, partition: 2 });
   assert.deepEqual(await ledger.resolve('k'), { kind: 'void', declined });
   await declineOf(accounts.transfer({ key: 'both', ...TOO_MUCH }), 'INSUFFICIENT_FUNDS');
   const { offset, key } = await ledger.submit({ type: 'a', key: 'both', data: '', partition: 3 });

@@ -103,7 +103,7 @@ describe('a key without a partition', () => {
     assert.deepEqual(await ledger.resolve('unused'), { kind: 'void' });
     for (const partition of [1, 2, 3]) assert.equal((await failureOf(pay('unused', partition))).code, 'VOID');
     const answer = await ledger.lookup('unused');
-    assert.ok(answer.kind === 'committed' && answer.isVoid);
+    assert.ok(answer.kind === 'void' && answer.isVoid);
   });
 
   test('that was generated for a longer log than the other partitions have can be made void', async () => {

@@ -12,3 +12,16 @@ test('lookup and resolve name the partition to which their answer is limited', a
   assert.match(await out('lookup pay --partition 2'), /^void at .* in partition 2/);
   assert.equal(await out('resolve other'), 'void: it did not commit and never will\n');
 });
+
+test('no command reports a decline or a refusal as committed', async () => {
+  await using testing = await memoryLedger();
+  const run = (line: string) => commandInProcess(line.split(' '), { url: testing.url });
+  await assert.rejects(testing.ledger.accounts().transfer({ key: 'declined', from: 'a', to: 'b', amount: 1n }), { code: 'DECLINED' });
+  await testing.ledger.transact({ type: 'order', key: 'refused' }, (decision) => decision.refuse('sold out'));
+  for (const key of ['declined', 'refused'])
+    for (const command of ['lookup', 'resolve']) {
+      assert.equal(JSON.parse((await run(`${command} ${key} -o json`)).out).state, 'void');
+      assert.match((await run(`${command} ${key}`)).out, new RegExp(`^void.* \\(${key}`));
+    }
+  assert.equal(JSON.parse((await run('accounts transaction refused -o json')).out).status, 'void');
+});

@@ -132,7 +132,7 @@ test('a decline is a 422 with its reason, and a hint that names routes instead o
   assert.deepEqual([outcome, reason, account, leg, duplicate], ['none', 'ACCOUNT_FROZEN', 'cold', 0, false]);
   assert.doesNotMatch((await api.post('/v1/transfers', 'd2', { ...PAYMENT, to: 'nobody' })).json.hint, /\(\{/);
   const { json } = await api.get('/v1/keys/d1');
-  assert.deepEqual([json.kind, json.isVoid, json.declined.reason], ['committed', true, 'ACCOUNT_FROZEN']);
+  assert.deepEqual([json.kind, json.isVoid, json.declined.reason], ['void', true, 'ACCOUNT_FROZEN']);
 });
 
 test('a submit conflicts with a write after `seen`, and respects `commitBefore`', async () => {
@@ -345,4 +345,13 @@ test('a connection that breaks during a payment gets no result, and the payment 
     assert.equal((await api.get(`/v1/keys/${key}`)).json.offset, offset);
     assert.equal(await memory.ledger.committedOffset(), offset);
   }
+});
+
+test('every route reports the key of a refused `transact` as void', async () => {
+  const options = { type: 'order', key: 'sold-out', partition: 2 };
+  const { receipt } = await memory.ledger.transact(options, (decision) => decision.refuse('no'));
+  const refused = { kind: 'void', isRefused: true };
+  assert.deepEqual(await lookup('sold-out'), { ...refused, offset: receipt?.offset, partition: 2, isVoid: true });
+  assert.deepEqual(await resolve('sold-out'), refused);
+  assert.equal((await api.get('/v1/account-transactions/sold-out?partition=2')).json.status, 'void');
 });

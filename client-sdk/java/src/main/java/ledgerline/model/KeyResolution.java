@@ -3,9 +3,13 @@ package ledgerline.model;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 
-/** The final outcome of a key. After {@code void}, nothing can commit under it. */
+/**
+ * The final outcome of a key. After {@code void}, nothing can commit under it.
+ * @param isRefused True if the key is {@code void} because a {@code transact} of the Node.js SDK refused it.
+ */
 public record KeyResolution(
     @JsonProperty(value = "kind", required = true) String kind,
     @JsonProperty("partition") Long partition,
     @JsonProperty("offset") Long offset,
-    @JsonProperty("declined") Decline declined) {}
+    @JsonProperty("declined") Decline declined,
+    @JsonProperty("isRefused") Boolean isRefused) {}
