@@ -160,7 +160,7 @@ export class ReconciliationRecord {
   async #offsetOf(key: string): Promise<number | undefined> {
     const { ledger, signal } = this.#client;
     const found = await ledger.lookup(key, { partition: this.partition, signal, linearizable: true });
-    return found.kind === 'committed' ? found.offset : undefined;
+    return found.kind === 'not-yet' ? undefined : found.offset;
   }
 
   /** Yields the runs that the records of these clusters have in a range of offsets. */
