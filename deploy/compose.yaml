@@ -139,7 +139,6 @@ services:
   webhook:
     <<: *feed
     profiles: [webhook]
-    # With --from now, a restart after the loss of the checkpoint would skip events.
     command: >-
       webhook run orders --to=${WEBHOOK_URL:-} --secret-file /etc/ledgerline/orders.secret --from beginning
       --listen 0.0.0.0:7602

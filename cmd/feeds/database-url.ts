@@ -1,10 +1,10 @@
 // Converts the URL of a database to the connections to try. It adds what libpq has and `pg` lacks: several hosts, TLS
-// by default, and TLS files from the environment. The last attempt for a host is what `pg` alone would do, and no
-// attempt verifies less than that one.
+// by default, and TLS files from the environment. Without an `sslmode`, a remote host must have a valid certificate.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type pg from 'pg';
 import { parse } from 'pg-connection-string';
+import { isLoopbackHostname } from '../../consensus/vocabulary/loopback.ts';
 import { messageOf } from '../../consensus/vocabulary/message-of.ts';
 import { usageError } from '../shared/exit.ts';
 
@@ -15,6 +15,10 @@ const URL_START = /^(?:[a-z][a-z0-9+.-]*:\/\/|socket:|\/)/i;
 const HOST_LIST = /^([^/]+\/\/(?:[^/?]*@)?)([^/?@]*,[^/?@]*)([/?].*)?$/;
 /** Unlike libpq, `pg` verifies the chain and the host name in all of these modes. */
 const VERIFYING_MODES = ['prefer', 'require', 'verify-ca', 'verify-full'];
+/** A misspelled PGSSLMODE must not allow plaintext, so it counts as absent. */
+const MODES = [...VERIFYING_MODES, 'disable', 'allow', 'no-verify'];
+/** Any of these makes the parser choose a mode. */
+const TLS_PARAMETER = /[?&](?:ssl|sslmode|sslrootcert|sslcert|sslkey)=[^&]/;
 
 /** The option of Node.js, and the variable and the default file of libpq. */
 const TLS_FILES = [
@@ -51,10 +55,7 @@ export interface DatabaseUrl {
 
 /** Reads the TLS files, so call it for each new connection. Throws a usage error, which never quotes the URL. */
 export function readDatabaseUrl(url: string, env: NodeJS.ProcessEnv): DatabaseUrl {
-  if (!URL_START.test(url)) throw usageError('--database is not a PostgreSQL URL', URL_HINT);
-  const [, start, list, end = ''] = HOST_LIST.exec(url) ?? [];
-  const urls = list?.split(',').map((host) => `${start}${host}${end}`) ?? [url];
-  const hosts = urls.flatMap((one) => splitHosts(parseUrl(one), env));
+  const hosts = hostsOf(url, env);
   const settingOf = (name: string, variable: string): string => String(hosts[0]?.[name] ?? env[variable] ?? '');
   const ignored = UNSUPPORTED.filter(([name, variable]) => !['', '0', 'disable', 'prefer'].includes(settingOf(name, variable)));
   return {
@@ -64,6 +65,29 @@ export function readDatabaseUrl(url: string, env: NodeJS.ProcessEnv): DatabaseUr
     target: settingOf('target_session_attrs', 'PGTARGETSESSIONATTRS'),
     ignored: ignored.map(([name, variable, step]) => `the parameter ${name}${variable && ` (${variable})`} is ignored: ${step}`),
   };
+}
+
+/**
+ * For an installer, which cannot try the feed's connection. Throws a usage error if the URL leaves the mode of a remote
+ * host open, because the feed would then exit unless it can verify the certificate. It reads no file.
+ */
+export function checkSslMode(url: string, { env, source }: { readonly env: NodeJS.ProcessEnv; readonly source: string }): void {
+  if (TLS_PARAMETER.test(url) || MODES.includes(env.PGSSLMODE ?? '') || hostsOf(url, env).every(isLocal)) return;
+  throw usageError(
+    `the database URL in ${source} has a remote host and no sslmode`,
+    'add ?sslmode=verify-full, and &sslrootcert=FILE for a private CA. sslmode=no-verify encrypts without verification, and sslmode=disable accepts plaintext',
+  );
+}
+
+function hostsOf(url: string, env: NodeJS.ProcessEnv): UrlParameters[] {
+  if (!URL_START.test(url)) throw usageError('--database is not a PostgreSQL URL', URL_HINT);
+  const [, start, list, end = ''] = HOST_LIST.exec(url) ?? [];
+  const urls = list?.split(',').map((host) => `${start}${host}${end}`) ?? [url];
+  return urls.flatMap((one) => splitHosts(parseUrl(one), env));
+}
+
+function isLocal({ host }: UrlParameters): boolean {
+  return host !== null && (host.startsWith('/') || isLoopbackHostname(host.toLowerCase()));
 }
 
 function parseUrl(url: string): UrlParameters {
@@ -85,8 +109,8 @@ function splitHosts(parameters: UrlParameters, env: NodeJS.ProcessEnv): UrlParam
 }
 
 function tlsAttempts(parameters: UrlParameters, env: NodeJS.ProcessEnv): unknown[] {
-  const mode = env.PGSSLMODE ?? '';
-  const ssl = parameters.ssl ?? (VERIFYING_MODES.includes(mode) || mode);
+  const mode = MODES.find((one) => one === env.PGSSLMODE) ?? (isLocal(parameters) ? 'allow' : 'verify-full');
+  const ssl = (parameters.ssl === '' ? undefined : parameters.ssl) ?? (VERIFYING_MODES.includes(mode) || mode);
   // PostgreSQL has no TLS on a Unix socket.
   if (ssl === false || ssl === 'disable' || parameters.host?.startsWith('/')) return [false];
   const files = tlsFiles(env);

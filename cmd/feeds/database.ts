@@ -13,7 +13,7 @@ const ADDRESS_HINT =
   'check the host and port of the URL, and that the primary is running. For a Unix socket, add host=DIRECTORY, such as /var/run/postgresql';
 /** The first pattern that matches the code or the message applies. */
 const TLS_HINTS = [
-  [/does not support SSL/, 'enable TLS on the server, or use sslmode=disable'],
+  [/does not support SSL/, 'enable TLS on the server, or accept plaintext with sslmode=disable'],
   [/ERR_TLS_CERT_ALTNAME/, 'use a host that the certificate names, or sslmode=verify-ca&uselibpqcompat=true&sslrootcert=FILE'],
   [/ERR_O?SSL|^28000 .*certificate/, 'check sslcert, sslkey and sslpassword, or PGSSLCERT and PGSSLKEY'],
   [/^28000 .*(?:encryption|SSL)/, 'check the user, the database and sslmode against pg_hba.conf'],

@@ -71,7 +71,7 @@ gateway:
 clients: {}
 
 #   books:
-#     databaseSecret: books    # a Secret whose key `url` is a PostgreSQL URL
+#     databaseSecret: books    # a Secret whose key `url` is a PostgreSQL URL, with an sslmode for a remote host
 #     replicas: 1              # a second instance is a standby
 #     rewind: false            # after a restore, continues where the histories part; a mirror then runs in the pause
 #     args: []                 # further flags, such as --schema=books
@@ -81,7 +81,7 @@ mirrors: {}
 # A webhook has the keys of a mirror, and these. In `ledgerline webhook` commands, its name has _ in place of -.
 #   orders:
 #     to: https://orders.example.com/ledger
-#     from: beginning          # or now
+#     from: beginning          # or a time such as 2027-01-05T09:30:00Z, or now, which the chart records as a time
 #     secret: orders           # a Secret whose key `secret` is the output of `ledgerline webhook secret`
 #     role: reader             # sends every transaction; `scoped` sends what the grant `orders` may read
 #     rewindEvents: false      # true first sends the event log.rewound after a rewind

@@ -46,14 +46,14 @@ gateway:
 # A feed also takes `machines` and `args`. Its second instance is a standby. Feeds serve metrics on ports from 7602.
 mirrors:
   books:
-    # Contains a PostgreSQL URL.
+    # Contains a PostgreSQL URL, with an sslmode for a remote host: postgres://finance@db/books?sslmode=verify-full
     databaseFile: books.url
     # After a restore, continue where the histories part. Such a mirror also runs during the pause.
     rewind: false
 webhooks:
   orders:
     to: https://orders.example.com/ledger
-    from: beginning # or now
+    from: beginning # or a time such as 2027-01-05T09:30:00Z, or now, which state.json records as a time
     databaseFile: books.url
     # A reader sends every transaction. With scoped, first set a grant that has the webhook's name.
     role: reader
@@ -66,7 +66,7 @@ webhooks:
 publishers:
   events:
     to: nats://mq1:4222,mq2:4222 # or kafka://a:9092,b:9092, or amqps://mq/VHOST
-    from: beginning # or now
+    from: beginning
     databaseFile: books.url
     stream: LEDGER # Kafka needs `topic` instead, and takes `keyTag`. RabbitMQ needs `exchange`
     subject: ledgerline # only NATS and RabbitMQ

@@ -85,7 +85,7 @@ async function measureDelay(bench: Bench) {
     lastBody = body;
   });
   const from = (await ledger.committedOffset()) + 1;
-  const { pid } = await startPublisher(bench, name, ['--from', 'now', ...destination.flags]);
+  const { pid } = await startPublisher(bench, name, ['--from', new Date(Date.now() + 1).toISOString(), ...destination.flags]);
   const tailing = (async () => {
     for await (const { tags } of ledger.tail({ from, to: from + SIZE.live - 1, assets: true })) tailMs.push(since(tags?.order));
   })();

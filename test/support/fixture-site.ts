@@ -55,7 +55,7 @@ export class FixtureSite {
       webhooks: { orders: { to: 'https://orders.example.com/ledger', from: 'beginning', databaseFile: 'books.url' } },
     };
     await mkdir(this.path('archive'));
-    await this.#write('books.url', 'postgres://finance@db/books\n');
+    await this.#write('books.url', 'postgres://finance@db/books?sslmode=verify-full\n');
     await this.#write('site.yaml', stringify(site));
     await this.init(deploy);
     await this.install(deploy);
@@ -81,7 +81,7 @@ export class FixtureSite {
   async restorePaused(deploy: Deploy, backup: string): Promise<void> {
     const events = { to: 'nats://127.0.0.1:4222', stream: 'ledger', subject: 'ledger', from: 'beginning', databaseFile: 'books.url' };
     const restore = { from: backup, fenced: true, paused: true };
-    await this.#write('books.url', 'postgres://finance@db/books\n');
+    await this.#write('books.url', 'postgres://finance@db/books?sslmode=verify-full\n');
     await this.#write('site.yaml', stringify({ hosts: ['n1'], archive: { enabled: false }, gateway: {}, publishers: { events }, restore }));
     await this.init(deploy);
     await deploy.runRestore({ bundle: this.path('site/n1') }, this.#context, this.machine);
@@ -95,6 +95,12 @@ export class FixtureSite {
   async install({ runInstall }: Deploy): Promise<string[]> {
     await runInstall({ bundle: this.path('site/n1') }, this.#context, this.machine);
     return this.machine.calls.splice(0);
+  }
+
+  /** Adds the `sslmode` that the database URLs of earlier releases lack. */
+  async addSslMode(): Promise<void> {
+    for (const [name, text] of await this.files())
+      if (/(?:books\.url|environment)$/.test(name)) await this.#write(name, text.replace(/@db\/books(?!\?)/, '$&?sslmode=verify-full'));
   }
 
   /** The name and the text of each file. */

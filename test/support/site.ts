@@ -11,7 +11,7 @@ export async function testSite(scope: CleanupScope) {
   const directory = await temporaryDirectory(scope);
   const path = (...parts: string[]): string => join(directory, ...parts);
   writeFileSync(path('s3.env'), "export AWS_ACCESS_KEY_ID=id # ours\r\nAWS_SECRET_ACCESS_KEY='a$b\"c#\\'\r\n");
-  writeFileSync(path('books.url'), 'postgres://finance:pa$$@db/books\n');
+  writeFileSync(path('books.url'), 'postgres://finance:pa$$@db/books?sslmode=verify-full\n');
   /** Runs `deploy init`, and returns its output. */
   const init = async (site: object | string, exit = 0): Promise<string> => {
     writeFileSync(path('site.yaml'), typeof site === 'string' ? site : stringify(site));

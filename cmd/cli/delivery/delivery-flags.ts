@@ -14,7 +14,7 @@ function databaseFlag({ noun }: DeliveryKind) {
 /** The checkpoint and the filters of `run`. */
 export function selectionFlags(kind: DeliveryKind) {
   return {
-    from: { ...text('Where to start if there is no checkpoint: now or beginning'), demandOption: true },
+    from: { ...text('Where to start if there is no checkpoint: beginning, or a time such as 2027-01-05T09:30:00Z'), demandOption: true },
     database: databaseFlag(kind),
     rewind: toggle('After a restore that has lost the checkpoint, continue from the restored offset'),
     'rewind-events': toggle('In a restored cluster, first send the event log.rewound for each partition'),

@@ -6,6 +6,7 @@ import type { Delivery, DeliveryClient, DeliveryOptions } from '../../feeds/deli
 import { defaultFile } from '../../feeds/delivery/delivery-database.ts';
 import type { DeliveryKind } from '../../feeds/delivery/delivery-kind.ts';
 import { labelOf, prefixOf } from '../../feeds/delivery/delivery-records.ts';
+import { parseStart } from '../../feeds/delivery/delivery-start.ts';
 import { type Feed, runFeed } from '../../feeds/run-feed.ts';
 import { EXIT, type ExitCode, usageError } from '../../shared/exit.ts';
 import { shellLine } from '../../shared/shell.ts';
@@ -80,15 +81,9 @@ function deliveryClient(client: TailClient): DeliveryClient {
 }
 
 /** Throws a usage error. */
-export function parseSelection(
-  { command }: DeliveryKind,
-  { name, from, rewind, type, account, accountPrefix, tag, caller, partition, declined }: RunArguments,
-): DeliveryOptions {
-  if (from !== 'now' && from !== 'beginning')
-    throw usageError(
-      `--from '${from}' is neither now nor beginning`,
-      `to start at an offset, use \`ledgerline ${command} move\` afterwards`,
-    );
+export function parseSelection(args: RunArguments): DeliveryOptions {
+  const { name, rewind, type, account, accountPrefix, tag, caller, partition, declined } = args;
+  const from = parseStart(args.from, '--from');
   return {
     ...{ name, from, rewind, declined, accounts: account, accountPrefixes: accountPrefix, callers: caller, tags: parseTags(tag) },
     // The log does not record the type that a declined transaction would have had.

@@ -10,7 +10,7 @@ import { parseSelection, runDelivery } from '../delivery/run-delivery.ts';
 import type { RunArguments } from './publish-commands.ts';
 
 export async function runPublisher(args: RunArguments, context: Context): Promise<ExitCode> {
-  const selected = parseSelection(PUBLISHER, args);
+  const selected = parseSelection(args);
   const { oversize, credentialsFile, brokerCa: caFile, brokerCertificate: certificate, brokerKey: key } = args;
   if (oversize !== 'stop' && oversize !== 'reference')
     throw usageError(`--oversize '${oversize}' is neither stop nor reference`, 'omit it to stop at an event that is too large');

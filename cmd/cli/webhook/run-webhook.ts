@@ -13,7 +13,7 @@ import type { RunArguments } from './webhook-commands.ts';
 const CONCURRENCY_MAX = 1_000;
 
 export async function runWebhook(args: RunArguments, context: Context): Promise<ExitCode> {
-  const selected = parseSelection(WEBHOOK, args);
+  const selected = parseSelection(args);
   const concurrency = parseInteger(args.concurrency, { name: '--concurrency', min: 1, max: CONCURRENCY_MAX });
   const url = parseDestination(args.to, args);
   const keys = await readSecrets(args.secretFile);

@@ -15,7 +15,7 @@ export const RUN = command('run <name>', 'Post each transaction to a URL, at lea
   concurrency: { ...text('Unacknowledged events in each partition; above 1, they have no order'), default: '1' },
   'allow-http': toggle('Allow a URL without TLS on a host other than loopback'),
   listen: FEED_LISTEN,
-}).example('$0 webhook run orders --to https://orders.example.com/ledger --secret-file orders.secret --from now', '');
+}).example('$0 webhook run orders --to https://orders.example.com/ledger --secret-file orders.secret --from beginning', '');
 export type RunArguments = ArgumentsOf<typeof RUN>;
 
 export const STATUS = statusCommand(WEBHOOK, {});

@@ -19,13 +19,14 @@ import type { Feed } from '../run-feed.ts';
 import type { Activity } from './delivery-activity.ts';
 import type { DeliveryDatabase } from './delivery-database.ts';
 import { labelOf, type StoredCheckpoint } from './delivery-records.ts';
+import { type DeliveryStart, firstCheckpoint } from './delivery-start.ts';
 import type { DeliveryIdentity, DeliveryRecords, InheritedCheckpoint, Selection } from './fenced-records.ts';
 import { rewindPrelude, type SendNotice } from './rewind-notices.ts';
 
 /** Turns off the warning about a slow handler, which may be waiting for `Retry-After`. It is the longest timer. */
 const SLOW_MS = 2 ** 31 - 1;
 
-export type DeliveryOptions = Omit<ConsumeOptions, 'store' | 'handle'>;
+export type DeliveryOptions = Omit<ConsumeOptions, 'store' | 'handle' | 'from'> & { readonly from: DeliveryStart };
 
 export interface DeliveryClient {
   readonly ledger: Ledgerline;
@@ -68,7 +69,7 @@ function filtersOf({ types, accounts, accountPrefixes, tags = {}, callers, decli
 /** Checks every partition, and only then stores the definition and the missing checkpoints. */
 export async function prepare(delivery: Delivery, options: DeliveryOptions, log: Logger): Promise<Selection> {
   const { kind, records, cluster, database, client } = delivery;
-  const plan = consumerSettingsOf({ ...options, store: database.store }, client.ledger.partitions);
+  const plan = consumerSettingsOf({ ...options, from: 'beginning', store: database.store }, client.ledger.partitions);
   const { types, accounts, accountPrefixes, tags, callers } = plan;
   const filter = { types, accounts, accountPrefixes, tags, callers };
   const stored = await records.checkpoints();
@@ -85,7 +86,8 @@ export async function prepare(delivery: Delivery, options: DeliveryOptions, log:
       client.ledger.tail({ partition, ...filter }).close();
       await client.checkGrant({ partition, filter, end });
       unreadable = await unreadablePrefixes(client, partition, unreadable);
-      first.set(partition, plan.from === 'now' ? end : 0);
+      const start = checkpoint === undefined ? options.from : 'beginning';
+      first.set(partition, await firstCheckpoint(start, client, { partition, database: database.label }));
     } catch (error) {
       throw explain(delivery, error, partition);
     }
@@ -104,8 +106,7 @@ export async function prepare(delivery: Delivery, options: DeliveryOptions, log:
       partition,
       offset: (first.get(partition) ?? 0) + 1,
     };
-    const skipped = plan.from === 'now' ? ', and earlier transactions are not sent' : '';
-    log.warn(fields, `the database has no checkpoint, so --from ${plan.from} applies${skipped}`);
+    log.warn(fields, 'the database has no checkpoint, so --from applies');
   }
   for (const { partition, position, fork } of inherited) {
     const fields = { event: `${kind.noun}-rewound`, partition, offset: fork, previousOffset: offsetOf(position) };

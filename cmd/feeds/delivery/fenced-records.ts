@@ -109,7 +109,7 @@ export class DeliveryRecords {
       if (definition === undefined)
         throw new CommandError(`the checkpoint of ${labelOf(this.#identity)} has disappeared from ${label}`, {
           code: 'NOT_FOUND',
-          hint: `restore the database, or run the ${kind.noun} again and use \`ledgerline ${kind.command} move\`: --from now alone would skip events`,
+          hint: `restore the database, or run the ${kind.noun} again, which repeats the events since --from`,
         });
       await this.#check(records, definition, selection);
       if (definition.filters === undefined) await this.#store(records, { ...definition, filters: selection.filters });

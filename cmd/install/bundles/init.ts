@@ -4,6 +4,7 @@ import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { namesStore } from '../../../log/archive/locate-link.ts';
 import { parseArchiveUrl } from '../../../log/archive/stores/archive-url.ts';
+import { parseStart } from '../../feeds/delivery/delivery-start.ts';
 import { parseDestination } from '../../feeds/webhook/destination.ts';
 import { parseTokens, revocationIdOf, revocationIdsIn } from '../../gateway/token-file.ts';
 import { parseConfig, type ServerConfig } from '../../server/server-config.ts';
@@ -12,6 +13,7 @@ import { outputPathOf } from '../../shared/output-paths.ts';
 import { pathOf } from '../../shared/paths.ts';
 import type { Report } from '../../shared/progress.ts';
 import { shellLine } from '../../shared/shell.ts';
+import { unknownStarts, withStarts } from '../feed-starts.ts';
 import { ARCHIVE_KEY, MANIFEST, type Manifest, manifestSchema, NODE_UNIT, RESTORE_PAGE, readJson, replaceFile, TOKENS } from './bundle.ts';
 import { NOT_PAUSED } from './restore-pause.ts';
 import { issuedIn, renewCertificates } from './site-certificates.ts';
@@ -53,14 +55,20 @@ export async function initSite(args: {
   const credentials = await loadCredentials(site, config);
   const texts = await loadSecrets(site, out);
   const keys = await planArchiveKeys(site, before, out);
+  const startingNow = Object.entries({ ...site.webhooks, ...site.publishers }).flatMap(([name, { from }]) => (from === 'now' ? name : []));
+  const starts = withStarts(
+    before.starts ?? {},
+    startingNow.map((name) => ({ name, mayHaveRun: site.restore !== undefined || existsSync(join(certs, `${name}.crt`)) })),
+  );
   const { issued, expires, notes } = await renewCertificates(site, certs);
-  await replaceFile(stateFile, jsonText({ ...state, keyIds: keys.keyIds, isDrill: site.restore?.drill || undefined }));
+  await replaceFile(stateFile, jsonText({ ...state, starts, keyIds: keys.keyIds, isDrill: site.restore?.drill || undefined }));
   await keys.save();
 
   const secret = (name: string): string => keys.files[name] ?? texts.get(name) ?? readFileSync(join(certs, name), 'utf8');
   const inputs = {
     site,
     cluster,
+    starts,
     ...credentials,
     archiveKeys: Object.keys(keys.files),
     secret,
@@ -84,6 +92,7 @@ export async function initSite(args: {
   ].join('\n');
   if (isRestoring(site) && !isPaused(site)) notes.push(NOT_PAUSED);
   if (site.restore?.drill) notes.push('This is a drill: it marks nothing, and starts no mirror, webhook or publisher');
+  notes.push(...unknownStarts(starts, startingNow));
   if (before.cluster !== undefined && !before.isDrill) notes.push(...notesOn(site, before.cluster));
   return { json: { out, machines, issued, expires }, text, notes: [...site.notices, ...(config.notices ?? []), ...notes] };
 }
@@ -103,6 +112,7 @@ function pauseSteps(site: Site): string[] {
 
 /** Checks the settings as the services will, and returns the configuration of the first node. */
 function checkedConfig(site: Site): ServerConfig {
+  for (const [name, { from }] of Object.entries({ ...site.webhooks, ...site.publishers })) parseStart(from, `${site.file}: ${name}.from`);
   for (const { to, args } of Object.values(site.webhooks)) parseDestination(to, { allowHttp: args.includes('--allow-http') });
   return parseConfig(nodeConfig(site, site.hosts[0]?.id ?? '', site.hosts), { file: `${site.file}: config`, env: {} });
 }

@@ -23,7 +23,7 @@ import {
 } from './node-checks.ts';
 import { checkPause, forgetPause, recordPause } from './restore-pause.ts';
 import { checkRevocations } from './revocations.ts';
-import { knownProblems, nodeProblems, readinessProblems, verify } from './service-checks.ts';
+import { checkDatabases, knownProblems, nodeProblems, readinessProblems, verify } from './service-checks.ts';
 
 interface BundleRestore extends Pick<RestoreRequest['target'], 'to' | 'until'> {
   /** Default: `restore.from`. */
@@ -34,6 +34,7 @@ interface BundleRestore extends Pick<RestoreRequest['target'], 'to' | 'until'> {
 export async function install(installation: Installation): Promise<void> {
   const { node, services, host } = installation.manifest;
   await installation.checkOwner();
+  checkDatabases(installation);
   const recordRevocations = await checkRevocations(installation);
   if (node !== undefined) await checkCanStart(installation);
   const endPause = await checkPause(installation);

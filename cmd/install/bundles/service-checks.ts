@@ -1,6 +1,7 @@
 // Fails an installation if a restarted service has a problem that it did not have before, so that a loop over the
 // machines stops at the first one.
 import type { NodeStatus } from '@ledgerline/client';
+import { checkSslMode } from '../../feeds/database-url.ts';
 import { newProblem, type Problem, problemsOf } from '../../shared/status/node-problems.ts';
 import { NODE_UNIT } from './bundle.ts';
 import { type Installation, refusal } from './installation.ts';
@@ -13,6 +14,14 @@ const FAILING_POLLS = 30;
 const NOT_READY = 'is not ready';
 /** Never tolerated after a restart, because it hides all other problems. */
 const NO_RESPONSE = 'does not respond';
+
+/** Throws if a feed may be unable to connect after its restart. An earlier release may have written the bundle. */
+export function checkDatabases(installation: Installation): void {
+  for (const path of installation.manifest.services.flatMap(({ files }) => files)) {
+    const [, url] = /^LEDGERLINE_DATABASE="(.*)"$/m.exec(installation.textOf(path) ?? '') ?? [];
+    if (url !== undefined) checkSslMode(url, { env: {}, source: `the \`databaseFile\` of site.yaml, from which ${path} was written,` });
+  }
+}
 
 /** What a unit may report after its restart. `isServing` is whether this machine has a node of a running cluster. */
 export async function knownProblems(installation: Installation, unit: string, { isServing }: { isServing: boolean }): Promise<Problem[]> {

@@ -51,7 +51,7 @@ const generated = z.never('expected nothing, because deploy init sets it').optio
 const feed = z.strictObject({ machines, databaseFile: line, args: z.array(line).default([]), rewind: z.boolean().default(false) });
 const sender = feed.extend({
   to: line,
-  from: z.enum(['now', 'beginning']),
+  from: line,
   role: role.default('reader'),
   rewindEvents: z.boolean().default(false),
 });

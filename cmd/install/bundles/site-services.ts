@@ -4,6 +4,7 @@ import { parseArchiveUrl } from '../../../log/archive/stores/archive-url.ts';
 import { RESTORED_FROM_FILE } from '../../../log/identity/backup-markers-file.ts';
 import { GENESIS_FILE } from '../../../log/identity/genesis-file.ts';
 import { shellLine } from '../../shared/shell.ts';
+import type { FeedStarts } from '../feed-starts.ts';
 import { ARCHIVE_KEY, BOOTSTRAP_RECORD, DATA, GOOGLE_KEY, NODE_CONFIG, NODE_UNIT, UNITS } from './bundle.ts';
 import type { SiteCredentials } from './site-credentials.ts';
 import { feedsOf, RECONCILE_GATEWAY, type Site } from './site-file.ts';
@@ -29,6 +30,7 @@ export interface Service {
 export interface Inputs extends SiteCredentials {
   readonly site: Site;
   readonly cluster: Cluster;
+  readonly starts: FeedStarts;
   /** The names of the secrets that are archive keys. The last is the current one. */
   readonly archiveKeys: readonly string[];
   /** Returns a secret or a file of the CA. */
@@ -176,7 +178,7 @@ function feeds(inputs: Inputs): Service[] {
   const { site, secret } = inputs;
   return feedsOf(site).flatMap(([name, feed], at) => {
     const [directory, port] = [`/etc/ledgerline-feed/${name}`, FIRST_FEED_PORT + at];
-    const { command, secrets, broker } = feedCommand(site, { name, directory });
+    const { command, secrets, broker } = feedCommand(inputs, { name, directory });
     if (feed.rewind) command.push('--rewind');
     if ('rewindEvents' in feed && feed.rewindEvents) command.push('--rewind-events');
     // The lost rows of a mirror show what to resubmit.
@@ -196,14 +198,15 @@ function feeds(inputs: Inputs): Service[] {
 }
 
 function feedCommand(
-  { webhooks, publishers }: Site,
+  { site: { webhooks, publishers }, starts }: Inputs,
   { name, directory }: { readonly name: string; readonly directory: string },
 ): FeedCommand {
   const publisher = Object.hasOwn(publishers, name) ? publishers[name] : undefined;
   const webhook = Object.hasOwn(webhooks, name) ? webhooks[name] : undefined;
-  if (publisher !== undefined) return publishCommand(publisher, { name, directory });
+  const startOf = ({ from }: { readonly from: string }): string => (from === 'now' ? (starts[name] ?? from) : from);
+  if (publisher !== undefined) return publishCommand({ ...publisher, from: startOf(publisher) }, { name, directory });
   if (webhook === undefined) return { command: ['mirror', 'run'], secrets: [] };
-  const flags = ['--to', webhook.to, '--from', webhook.from, '--secret-file', `${directory}/${name}.secret`];
+  const flags = ['--to', webhook.to, '--from', startOf(webhook), '--secret-file', `${directory}/${name}.secret`];
   return { command: ['webhook', 'run', name, ...flags], secrets: [`${name}.secret`] };
 }
 

@@ -31,6 +31,8 @@ export const stateSchema = z.object({
   isDrill: z.literal(true).optional(),
   /** Identifies the key of each archive URL. Absent until a key is replaced. */
   keyIds: z.record(z.string(), z.string()).optional(),
+  /** The `--from` of each feed that has had `from: now`. */
+  starts: z.record(z.string(), z.string()).optional(),
 });
 
 export type Cluster = z.infer<typeof clusterSchema>;

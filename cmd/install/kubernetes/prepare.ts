@@ -13,6 +13,7 @@ import { type CommandError, usageError } from '../../shared/exit.ts';
 import { KubernetesApi } from '../../shared/kubernetes-api.ts';
 import type { WorkContext } from '../../shared/progress.ts';
 import { claimsOf, hasExisted, initialState } from './existing-volumes.ts';
+import { checkDatabases, recordStarts } from './feeds.ts';
 import { checkFormerNames, checkNotRenamed } from './release-names.ts';
 import { chartHost, checkFenced, checkNotReplaced, type OwnRelease, prepareArchive, STORE_RETRY_MS } from './restore-fencing.ts';
 import { abandonHint, hasTarget, parseRequest, RECORD_SUFFIX, RESTORE_PAGE, type RestoreRequest, requestOf } from './restore-value.ts';
@@ -56,6 +57,7 @@ export async function runHook(args: HookValues, context: HookContext): Promise<v
   // An absolute name cannot match a wildcard in a search domain.
   const domain = /\.(svc\..+):/.exec(own.peer)?.[1]?.concat('.') ?? 'svc';
   const spec = parseSpec(context.env.LEDGERLINE_HELM_SPEC ?? '{}', releaseSpec);
+  checkDatabases(spec, context.env);
   await checkUpgrade(api, { ...spec, name, replicas: Number(args.replicas), issuer: args.issuer });
   await prepareRelease({ ...context, ...spec, api, name, domain, config }, args.restore);
 }
@@ -93,6 +95,7 @@ export async function prepareRelease(release: Release, restore: string | undefin
   });
   // Of two concurrent restores, at least one now finds the record of the other.
   if (value !== undefined && admitted !== undefined) await checkFenced(release, value.request, admitted.archived);
+  await recordStarts(release, { isRestored: value !== undefined });
   note(`${store.name} has the state ${(await store.read())?.state}`);
 }
 

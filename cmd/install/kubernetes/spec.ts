@@ -13,6 +13,11 @@ export const releaseSpec = z
     storage: z.object({ size: z.string(), className: z.string().optional(), annotations: z.record(z.string(), z.string()).optional() }),
     /** The replicas of each Deployment. */
     deployments: z.record(z.string(), z.int()),
+    /** By component. `databaseVariable` names the hook's variable with the URL, and `variables` are the feed's own. */
+    feeds: z.record(
+      z.string(),
+      z.object({ startsNow: z.boolean(), databaseVariable: z.string(), variables: z.record(z.string(), z.string()) }),
+    ),
   })
   .partial();
 export type ReleaseSpec = z.infer<typeof releaseSpec>;

@@ -12,7 +12,7 @@
             {{- if ne $kind "mirror" }}
             - {{ replace "-" "_" $name | quote }}
             - {{ print "--to=" $settings.to | quote }}
-            - --from={{ $settings.from }}
+            - {{ print "--from=" (replace "now" "$(FEED_START)" $settings.from) | quote }}
             {{- end }}
             {{- if eq $kind "webhook" }}
             - --secret-file=/etc/ledgerline/webhook/secret
@@ -31,6 +31,11 @@
             {{- include "ledgerline.clientEnv" $ | nindent 12 }}
             - name: LEDGERLINE_DATABASE
               valueFrom: { secretKeyRef: { name: {{ quote $settings.databaseSecret }}, key: url } }
+            {{- if eq ($settings.from | default "") "now" }}
+            # The first hook records the time.
+            - name: FEED_START
+              valueFrom: { configMapKeyRef: { name: {{ include "ledgerline.fullname" $ }}-feeds, key: {{ $kind }}-{{ $name }} } }
+            {{- end }}
             {{- include "ledgerline.items" $settings.extraEnv | nindent 12 }}
           ports:
             - { name: metrics, containerPort: 7602 }

@@ -12,7 +12,23 @@ deployments: {
   {{ $name }}-{{ $component }}: {{ if include "ledgerline.off" (list $ $component $settings) }}0{{ else }}{{ dig "replicas" 1 $settings }}{{ end }},
   {{- end }}
   }
+feeds: {
+  {{- range $component, $settings := include "ledgerline.workloads" . | fromJson }}
+  {{- if $settings.databaseSecret }}
+  {{- /* The hook cannot read a variable that comes from another object, and takes such a mode as chosen. */}}
+  {{- $variables := dict }}
+  {{- range $settings.extraEnv }}
+  {{- if eq .name "PGSSLMODE" }}{{ $_ := set $variables .name (ternary "verify-full" (toString .value) (hasKey . "valueFrom")) }}{{ end }}
+  {{- if eq .name "PGHOST" }}{{ $_ := set $variables .name (.value | default "remote") }}{{ end }}
+  {{- end }}
+  {{ $component }}: {{ dict "startsNow" (eq ($settings.from | default "") "now") "databaseVariable" (include "ledgerline.prepare.variable" $component) "variables" $variables | toJson }},
+  {{- end }}
+  {{- end }}
+  }
 {{- end }}
+
+{{- /* Takes the component of a feed. The hook's variable with the URL of its database. */}}
+{{- define "ledgerline.prepare.variable" }}DATABASE_OF_{{ replace "-" "_" . | upper }}{{ end }}
 
 {{- $name := include "ledgerline.fullname" . }}
 {{- $restore := .Values.restore }}
@@ -49,7 +65,7 @@ metadata: {{- include "ledgerline.metadata" $prepare | nindent 2 }}
   annotations: {{ toJson $access }}
 rules:
   - { apiGroups: [""], resources: [configmaps], verbs: [create, get, list] }
-  - { apiGroups: [""], resources: [configmaps], resourceNames: [{{ $name }}-bootstrap], verbs: [update] }
+  - { apiGroups: [""], resources: [configmaps], resourceNames: [{{ $name }}-bootstrap, {{ $name }}-feeds], verbs: [update] }
   - { apiGroups: [""], resources: [persistentvolumeclaims, pods], verbs: [get] }
   - { apiGroups: [apps], resources: [statefulsets, deployments], verbs: [get] }
   {{- if .Values.tls.issuerRef }}
@@ -107,6 +123,12 @@ spec:
             {{- include "ledgerline.restore.firstNodeEnv" . | nindent 12 }}
             - { name: LEDGERLINE_HELM_RELEASE, value: "{{ .Release.Name }}/{{ .Chart.Name }}" }
             - { name: LEDGERLINE_HELM_SPEC, value: {{ include "ledgerline.prepare.spec" . | fromYaml | toJson | quote }} }
+            {{- range $component, $settings := include "ledgerline.workloads" . | fromJson }}
+            {{- if and $settings.databaseSecret (not (include "ledgerline.off" (list $ $component $settings))) }}
+            - name: {{ include "ledgerline.prepare.variable" $component }}
+              valueFrom: { secretKeyRef: { name: {{ quote $settings.databaseSecret }}, key: url, optional: true } }
+            {{- end }}
+            {{- end }}
           {{- /* Only a restore reads the archive. */}}
           {{- if include "ledgerline.unreconciled" . }}
           {{- include "ledgerline.archiveEnvFrom" . | nindent 10 }}

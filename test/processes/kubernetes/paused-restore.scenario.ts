@@ -99,7 +99,7 @@ before(async () => {
     gateway: { replicas: 1 },
     clients: { shop: { role: 'writer' } },
     mirrors: { books: feed },
-    webhooks: { orders: { ...feed, to: receiver.url, from: 'beginning', secret: 'feeds', args: ['--allow-http'] } },
+    webhooks: { orders: { ...feed, to: receiver.url, from: 'now', secret: 'feeds', args: ['--allow-http'] } },
     publishers: { events: { ...feed, ...stream.settings, credentialsSecret: 'broker', brokerCaSecret: 'broker' } },
   };
   from = s3.newUrl();

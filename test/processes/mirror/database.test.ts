@@ -148,6 +148,19 @@ describe('the database of a feed', { skip: needs('PostgreSQL') }, () => {
     await assert.rejects(pool.query('SELECT pg_sleep(60)'), /timeout/);
   });
 
+  test('a remote host needs a valid certificate, or an explicit sslmode', async (context) => {
+    const { port, ca } = await startWithTls(context);
+    // This spelling reaches the server on loopback, but counts as remote. The certificate does not name it.
+    const at = (user: string) => `postgres://${user}@127.1:${port}/postgres`;
+    for (const env of [{}, { PGSSLMODE: '' }, { PGSSLMODE: 'verify_full' }])
+      for (const url of [at('postgres'), at('plain'), `${at('plain')}?ssl=`, `${at('plain')}?sslmode=`])
+        assert.match(await encryptionOf(url, env), /cannot use TLS with PostgreSQL.*sslrootcert=FILE/, url);
+    assert.match(await encryptionOf(at('postgres'), { PGSSLROOTCERT: ca }), /use a host that the certificate names/);
+    assert.equal(await encryptionOf(`${at('postgres')}?sslmode=no-verify`), 'true');
+    assert.equal(await encryptionOf(`${at('plain')}?sslmode=disable`), 'false');
+    for (const PGSSLMODE of ['disable', 'allow']) assert.equal(await encryptionOf(at('plain'), { PGSSLMODE }), 'false');
+  });
+
   test('what psql connects to is reached with the same encryption, or the error names the parameter', async (context) => {
     const { port, ca, client } = await startWithTls(context);
     const [closed] = await freePorts(1);

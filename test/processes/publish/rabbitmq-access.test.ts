@@ -12,7 +12,7 @@ import { Page } from '../../support/page.ts';
 import { TestPostgres } from '../../support/postgres.ts';
 import { needs } from '../../support/prerequisites.ts';
 import { Cleanups, MAIN, until } from '../../support/processes.ts';
-import { Instance } from '../webhook/instances.ts';
+import { fromNow, Instance } from '../webhook/instances.ts';
 import { type Rig, retries, type Shop, shopOf, twoDatabases } from './publishers.ts';
 import { strictFlags, writeOnlyUser } from './rabbitmq-permissions.ts';
 
@@ -97,7 +97,7 @@ describe('access to RabbitMQ', { skip: needs('RabbitMQ', 'PostgreSQL') }, () => 
       const shop = await shopOf(context, rig, { name: 'idle', partitions: 1 });
       await rig.broker.setWriter('idle', { exchange: 'idle' });
       const start = async (version: string) =>
-        shop.start(`${await strictFlags(shop, rig.broker, { user: 'idle', version })} --from now --listen 0`);
+        shop.start(`${await strictFlags(shop, rig.broker, { user: 'idle', version })} ${await fromNow()} --listen 0`);
       const [strict, lenient] = [await start('4.3.0'), await start('4.3.1')];
       await strict.logs(/"state":"(live|waiting)"/);
       await retries(lenient, /refused access/);

@@ -132,7 +132,7 @@ step('a read-only credential is refused, and a changed setting restarts each nod
 step('a change that breaks the gateway, a feed or the archive stops at the first machine', () =>
   underPayments(async () => {
     const { gateway, mirrors, archive } = site;
-    writeFileSync(join(directory, 'wrong.url'), `postgres://postgres@${WORKSTATION}:5433/postgres`);
+    writeFileSync(join(directory, 'wrong.url'), `postgres://postgres@${WORKSTATION}:5433/postgres?sslmode=disable`);
     for (const [keys, message] of [
       [{ gateway: { ...Object(gateway), args: ['--issuers=/etc/missing.yaml'] } }, /ledgerline-gateway.service has exited/],
       [{ mirrors: { books: { databaseFile: 'wrong.url' } } }, /ledgerline-feed@books.service is not ready/],

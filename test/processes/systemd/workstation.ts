@@ -151,14 +151,14 @@ export function offerStore() {
 /** Starts the webhook's receiver, and returns the manual's keys for gateways and feeds. */
 export async function offerFeeds() {
   forward(5432, { path: `${postgres.address.host}/.s.PGSQL.5432` });
-  writeFileSync(join(directory, 'books.url'), `postgres://postgres@${WORKSTATION}/postgres`);
+  writeFileSync(join(directory, 'books.url'), `postgres://postgres@${WORKSTATION}/postgres?sslmode=disable`);
   const receiver = createHttpServer(async (request, response) => {
     if (request.url === '/?a=$b&c=%20') delivered.push(await text(request));
     response.setHeader('connection', 'close').end();
   });
   await once(receiver.listen(8080, WORKSTATION).unref(), 'listening');
   const keys = yamlIn(`${INSTALL}#gateways-and-feeds`);
-  Object.assign(keys.webhooks.orders, { to: `http://${WORKSTATION}:8080/?a=$b&c=%20`, args: ['--allow-http'] });
+  Object.assign(keys.webhooks.orders, { to: `http://${WORKSTATION}:8080/?a=$b&c=%20`, from: 'now', args: ['--allow-http'] });
   return keys;
 }
 

@@ -12,7 +12,7 @@ import type { Pool } from 'pg';
 import { startPgBouncer, TestPostgres } from '../../support/postgres.ts';
 import { has, NEWER_NODE, needs } from '../../support/prerequisites.ts';
 import { Cleanups, MAIN, temporaryDirectory, until } from '../../support/processes.ts';
-import { type Instance, memoryWebhook, urlOf } from './instances.ts';
+import { fromNow, type Instance, memoryWebhook, urlOf } from './instances.ts';
 
 const SOCKET = '.s.PGSQL.5432';
 const LIVE = /"state":"live"/;
@@ -37,11 +37,11 @@ describe('a webhook on PostgreSQL', { skip: needs('PostgreSQL') }, () => {
       new RegExp(`p1-\\w+-1-${offset}-`).test(JSON.stringify(await recordsOf(name, database))),
     );
 
-  test('applies --from now only without a checkpoint, and logs that', async (context) => {
+  test('applies --from only without a checkpoint, and logs that', async (context) => {
     const { receiver, spawn, note } = await webhook(context, 'now');
     await note();
-    const first = spawn('--from now');
-    await first.logs(/"level":"warn".*"webhook-without-checkpoint".*"partition":1,"offset":2,.*earlier transactions are not sent/);
+    const first = spawn(await fromNow());
+    await first.logs(/"level":"warn".*"webhook-without-checkpoint".*"partition":1,"offset":2,/);
     first.kill('SIGKILL');
     await first.exits(null);
     await pool.query(`DELETE FROM ${RECORDS} WHERE key = 'turn/webhook/now'`);
@@ -51,6 +51,25 @@ describe('a webhook on PostgreSQL', { skip: needs('PostgreSQL') }, () => {
     await second.stop();
     assert.deepEqual(receiver.offsets, [2, 3]);
     assert.doesNotMatch(second.err, /without-checkpoint/);
+  });
+
+  test('skips nothing after it has lost its checkpoint, and refuses a start that could', async (context) => {
+    const { receiver, run, status, note } = await webhook(context, 'lost', 2);
+    await note();
+    await run('--from now').exits(2, /no checkpoint for partition 1.*\n.*write --from \d{4}-[-\dT:]+Z,/);
+    await run('--from 2999-01-01T00:00Z').exits(2, /in the future/);
+    assert.match((await status()).err, /has no webhook lost/);
+    const from = await fromNow();
+    const first = run(from);
+    await receiver.receives(await note());
+    await first.stop();
+    await note();
+    await pool.query(`DELETE FROM ${RECORDS} WHERE key LIKE '%webhook/lost%'`);
+    await run('--from now').exits(2, /no checkpoint/);
+    const second = run(from);
+    await receiver.receives(3);
+    await second.stop();
+    assert.deepEqual(receiver.offsets, [2, 2, 3]);
   });
 
   test('shares nothing with a consumer of the same name', async (context) => {
@@ -300,7 +319,7 @@ describe('a webhook on PostgreSQL', { skip: needs('PostgreSQL') }, () => {
 
   test('repeats events after a restore of the database, and stops if the restore has no checkpoint', async (context) => {
     await pool.query('CREATE DATABASE books');
-    const { receiver, run, move, note } = await memoryWebhook(context, 'restored', urlOf(postgres, { database: 'books' }));
+    const { receiver, run, note } = await memoryWebhook(context, 'restored', urlOf(postgres, { database: 'books' }));
     const restore = async (backup: string): Promise<void> => {
       await pool.query('DROP DATABASE books WITH (FORCE)');
       await pool.query(`CREATE DATABASE books TEMPLATE ${backup}`);
@@ -321,8 +340,8 @@ describe('a webhook on PostgreSQL', { skip: needs('PostgreSQL') }, () => {
     await restore('template0');
     await second.exits(1, /the checkpoint of the webhook restored has disappeared/);
     await note();
-    const third = run('--from now');
-    await until('the move of the hint succeeds', async () => (await move('--offset 6')).code === 0);
+    await run('--from now').exits(2, /no checkpoint/);
+    const third = run();
     await receiver.receives(6);
     await third.stop();
   });
@@ -359,14 +378,14 @@ describe('a webhook on PostgreSQL', { skip: needs('PostgreSQL') }, () => {
     await deliver(spawn('', [NEWER_NODE]));
     env.LEDGERLINE_DATABASE = urlOf(postgres);
     await spawn('--from now').exits(2, /has the checkpoint file (\S+), but .*\n.*`--database \1`/);
-    await spawn('--from now --database other.db', [NEWER_NODE]).exits(2, /has the checkpoint file/);
+    await spawn('--database other.db', [NEWER_NODE]).exits(2, /has the checkpoint file/);
     await deliver(spawn(`--from now --database ${file}`, [NEWER_NODE]));
 
     const options = { cwd: directory, env: { ...env, LEDGERLINE_DATABASE: '' } };
     assert.match((await promisify(execFile)(NEWER_NODE, [MAIN, 'webhook', 'status'], options)).stdout, /^webhook beside.*next offset 3,/s);
     await note();
     await rename(file, `${file}.old`);
-    const changed = spawn('--from now');
+    const changed = spawn(await fromNow());
     await changed.logs(LIVE);
     await move('--offset 3');
     await receiver.receives(3);
@@ -403,7 +422,7 @@ describe('a webhook on SQLite', () => {
     }
     assert.deepEqual([receiver.offsets, await readdir(directory)].flat(), [1, 2, 'orders.webhook.db', 'secret']);
     await rm(join(directory, 'orders.webhook.db'));
-    await spawn('--from now', [NEWER_NODE]).logs(/"webhook-without-checkpoint","database":".*orders.webhook.db"/);
+    await spawn('', [NEWER_NODE]).logs(/"webhook-without-checkpoint","database":".*orders.webhook.db"/);
     await writeFile(join(directory, 'notes.txt'), 'not a database');
     await spawn('--database notes.txt', [NEWER_NODE]).exits(1, /cannot use .*notes.txt: file is not a database/);
   });

@@ -73,6 +73,13 @@ export class Instance {
   }
 }
 
+/** `--from` with a time that follows every commit so far, and precedes all later ones. */
+export async function fromNow(): Promise<string> {
+  const time = Date.now() + 1;
+  await until(() => Date.now() > time, 'the time has passed');
+  return `--from ${new Date(time).toISOString()}`;
+}
+
 export function urlOf(postgres: TestPostgres, { database = 'postgres', user = 'postgres', host = postgres.address.host } = {}): string {
   return `postgres://${user}@/${database}?host=${host}`;
 }

@@ -5,7 +5,7 @@ import { TestPostgres } from '../../support/postgres.ts';
 import { needs } from '../../support/prerequisites.ts';
 import { Cleanups, until } from '../../support/processes.ts';
 import { restorableSite } from '../../support/restorable-site.ts';
-import { memoryWebhook, urlOf, webhookOf } from './instances.ts';
+import { fromNow, memoryWebhook, urlOf, webhookOf } from './instances.ts';
 
 test('a checkpoint up to the fork continues, and a later one needs --rewind', { skip: needs('PostgreSQL') }, async (context) => {
   const scope = new Cleanups();
@@ -22,12 +22,12 @@ test('a checkpoint up to the fork continues, and a later one needs --rewind', { 
     await instance.stop();
     assert.deepEqual(receiver.offsets, offsets);
   };
-  /** Checkpoints at the end of the log, from a delivery, `move` and `--from now`. */
+  /** Checkpoints at the end of the log, from a delivery, `move` and `--from TIME`. */
   const checkpoints = async (prefix: string, offsets: number[]) => {
     const [delivered, moved, now] = await Promise.all([webhook(`${prefix}_sent`), webhook(`${prefix}_moved`), webhook(`${prefix}_now`)]);
     for (const one of [delivered, moved]) await delivers(one, '', offsets);
     assert.equal((await moved.move(`--partition 2 --offset ${offsets.length + 1}`)).code, 0);
-    const instance = now.run('--from now');
+    const instance = now.run(await fromNow());
     await until('the checkpoint is stored', async () => (await now.status()).out.includes('next offset'));
     await instance.stop();
     return [delivered, moved, now];

@@ -28,8 +28,8 @@ describe('a publisher of the chart', { skip: needs('Helm') }, () => {
         `publish run to_kafka --to=${KAFKA.to} --from=beginning --topic=ledger --key-tag=merchant --oversize=reference ` +
           '--credentials-file=/etc/ledgerline/broker/credentials --broker-ca=/etc/ledgerline/broker/ca.crt ' +
           '--rewind --listen=0.0.0.0:7602 --type=transfer',
-        'publish run nats --to=nats://mq --from=now --stream=LEDGER --subject=pay.events --listen=0.0.0.0:7602',
-        'publish run rabbit --to=amqp://mq/pay --from=now --exchange=ledger --allow-plaintext --listen=0.0.0.0:7602',
+        'publish run nats --to=nats://mq --from=$(FEED_START) --stream=LEDGER --subject=pay.events --listen=0.0.0.0:7602',
+        'publish run rabbit --to=amqp://mq/pay --from=$(FEED_START) --exchange=ledger --allow-plaintext --listen=0.0.0.0:7602',
       ],
     );
   });

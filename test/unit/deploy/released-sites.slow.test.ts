@@ -35,6 +35,9 @@ for (const commit of releasesFrom('e106efe')) {
   test(`the bundle of ${commit} is installed, and its site keeps its fixed settings`, async (context) => {
     const site = await runningSite(context, CURRENT);
     await site.load(`test/fixtures/release-${commit}/deploy`);
+    if (!(await readFile(site.path('books.url'), 'utf8')).includes('sslmode'))
+      for (const step of ['install', 'init'] as const) await assert.rejects(site[step](CURRENT), /has a remote host and no sslmode/);
+    await site.addSslMode();
     assert.deepEqual(await site.install(CURRENT), ROLLING_RESTART);
 
     const text = await readFile(site.path('site.yaml'), 'utf8');
@@ -99,6 +102,7 @@ for (const commit of releasesFrom('6b5cdc4')) {
     // This creates the keys. The fixture then replaces the id of the restore, in the site and on the machine.
     await site.restorePaused(CURRENT, backup);
     await site.load(`${fixture}/deploy`);
+    await site.addSslMode();
     await cp(`${fixture}/data`, site.path('root/var/lib/ledgerline'), { recursive: true });
     const { version, issued } = JSON.parse(await readFile(site.path('site/n1/bundle.json'), 'utf8'));
     assert.equal(version, 2);

@@ -10,7 +10,7 @@ import { yamlIn } from '../../support/page.ts';
 import { TestMachine, testSite } from '../../support/site.ts';
 
 const NATS = yamlIn('docs/operating/first-install.md#gateways-and-feeds', 1).publishers.events;
-const FEED = { from: 'now', databaseFile: 'books.url' };
+const FEED = { from: 'beginning', databaseFile: 'books.url' };
 const KAFKA = { ...FEED, to: 'kafka://mq:9092', topic: 'ledger' };
 const RABBITMQ = { ...FEED, to: 'amqp://mq/pay', exchange: 'ledger' };
 const WEBHOOK = { ...FEED, to: 'https://orders.example.com' };
@@ -39,14 +39,50 @@ test('a publisher gets a flag for each key, its role, and a port after those of 
   // `constructor` is also a property of every object.
   await change({ publishers: { events, rabbit }, webhooks: { constructor: WEBHOOK } });
   assert.deepEqual(['events', 'rabbit'].map(commandOf), [
-    'publish run events --to=kafka://mq:9092 --from=now --topic=ledger --key-tag=shop --oversize=reference ' +
+    'publish run events --to=kafka://mq:9092 --from=beginning --topic=ledger --key-tag=shop --oversize=reference ' +
       `--credentials-file=${DIRECTORY}/events.credentials --broker-ca=${DIRECTORY}/events.broker-ca ` +
       '--rewind --listen 0.0.0.0:7603 --declined',
-    'publish run rabbit --to=amqp://mq/pay --from=now --exchange=ledger --subject=pay --allow-plaintext --listen 0.0.0.0:7604',
+    'publish run rabbit --to=amqp://mq/pay --from=beginning --exchange=ledger --subject=pay --allow-plaintext --listen 0.0.0.0:7604',
   ]);
   assert.match(commandOf('constructor') ?? '', /^webhook run .* 0.0.0.0:7602$/);
   const roleOf = (name: string) => /O=(.*)/.exec(new X509Certificate(read(`site/certs/${name}.crt`)).subject)?.[1];
   assert.deepEqual(['events', 'rabbit'].map(roleOf), ['ledgerline-scoped', 'ledgerline-reader']);
+});
+
+test('`from: now` becomes the time at which the feed was added, unless it may have run before', async (t) => {
+  const { change, commandOf } = await setUp(t);
+  const startsOf = (...names: string[]) => names.map((name) => /--from[= ](\S+)/.exec(commandOf(name) ?? '')?.[1]);
+  const feeds = { webhooks: { orders: { ...WEBHOOK, from: 'now' } }, publishers: { events: { ...KAFKA, from: 'now' } } };
+  t.mock.timers.enable({ apis: ['Date'], now: Date.now() });
+  const added = new Date().toISOString().replace(/\.\d+/, '');
+  await change({ ...feeds, publishers: { ...feeds.publishers, earlier: KAFKA, fixed: { ...KAFKA, from: '2026-01-05T09:30+01:00' } } });
+  assert.deepEqual(startsOf('orders', 'events', 'fixed'), [added, added, '2026-01-05T09:30+01:00']);
+  t.mock.timers.tick(60_000);
+  await change({});
+  const output = await change({ ...feeds, publishers: { ...feeds.publishers, earlier: { ...KAFKA, from: 'now' } } });
+  assert.deepEqual(startsOf('orders', 'events', 'earlier'), [added, added, 'now']);
+  assert.deepEqual(output.match(/\w+ continues from its checkpoint/g), ['earlier continues from its checkpoint']);
+  assert.match(await change({ webhooks: { orders: { ...WEBHOOK, from: 'today' } } }, 2), /orders.from 'today' is neither/);
+});
+
+test('a remote database without an sslmode is refused before anything is written or restarted', async (t) => {
+  const { path, change, install, machine, read } = await setUp(t);
+  const withUrl = (url: string, exit = 0) => {
+    writeFileSync(path('books.url'), url);
+    return change({ mirrors: { books: { databaseFile: 'books.url' } } }, exit);
+  };
+  for (const url of ['postgres://u:hunter2@db/books', 'postgres://localhost,db/books', 'postgres://localhost/books?host=db&sslmode=']) {
+    const output = await withUrl(url, 2);
+    assert.match(output, /books.url has a remote host and no sslmode/);
+    assert.doesNotMatch(output, /hunter2/);
+  }
+  assert.equal(existsSync(path('site/n1')), false);
+  for (const rest of ['/books?host=/run/postgresql', '[::1],127.0.0.1/books', 'db/books?sslrootcert=/absent', 'db/books?sslmode=disable'])
+    await withUrl(`postgres://${rest}`);
+  const environment = 'site/n1/etc/ledgerline-feed/books/environment';
+  writeFileSync(path(environment), read(environment).replace('?sslmode=disable', ''));
+  await assert.rejects(install(), /has a remote host and no sslmode/);
+  assert.deepEqual([machine.calls, existsSync(path('root/etc'))], [[], false]);
 });
 
 test('an invalid publisher is refused by its key, before anything is written and without its password', async (t) => {

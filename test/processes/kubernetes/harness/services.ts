@@ -24,7 +24,10 @@ export async function startS3(scope: CleanupScope) {
 
 export async function startPostgres(scope: CleanupScope): Promise<{ server: TestPostgres; url: string }> {
   const server = await TestPostgres.start(scope);
-  return { server, url: `postgres://postgres@${await forward(scope, { path: join(server.address.host, '.s.PGSQL.5432') })}/postgres` };
+  return {
+    server,
+    url: `postgres://postgres@${await forward(scope, { path: join(server.address.host, '.s.PGSQL.5432') })}/postgres?sslmode=disable`,
+  };
 }
 
 export function startStream(scope: CleanupScope): Promise<PublishedStream> {

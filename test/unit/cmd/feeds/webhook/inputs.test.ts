@@ -136,7 +136,10 @@ test('Retry-After is seconds or an HTTP date, and at most an hour', () => {
 test('`webhook run` needs a valid --from and --concurrency', async () => {
   for (const [flags, message] of [
     ['', /Missing required argument: from/],
-    ['--from 1200', /neither now nor beginning/],
+    ...['1200', '2h', 'today', '14:03Z', '2027-01-05', '2027-01-05T09:30'].map(
+      (from) => [`--from ${from}`, /neither beginning nor a date/] as const,
+    ),
+    ['--from 2027-02-30T09:30Z', /is not a time/],
     ['--from now --concurrency 0', /from 1 to 1000/],
     ['--from now --concurrency 1001', /from 1 to 1000/],
   ] as const) {
