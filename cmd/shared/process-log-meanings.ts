@@ -101,6 +101,6 @@ export const FEED_EVENTS: EventMeanings = {
   'publisher-stream-unbatched': ['warn', 'The replicated NATS stream lacks `allow_atomic`, so it gets one event for each round trip.'],
   'publisher-stream-truncated': [
     'error',
-    'The NATS stream has lost the acknowledged messages from `sequence` on. Replay them with `ledgerline publish move`.',
+    'The NATS stream has lost the acknowledged messages from `sequence` on. Nothing is sent until `ledgerline publish move`.',
   ],
 };

@@ -23,6 +23,8 @@ const WITH_LEVEL = ['dev', 'gateway', 'reverse', 'mirror run', 'webhook run', 'p
 export const RETIRED_FLAGS: readonly RetiredFlag[] = [
   { name: 'strict', type: 'boolean', unsafe: OFF, commands: ['gateway'] },
   { name: 'strict-level', type: 'string', unsafe: LOWER_LEVELS, commands: WITH_LEVEL },
+  { name: 'rewind-events', type: 'boolean', unsafe: OFF, commands: ['webhook run', 'publish run'] },
+  { name: 'check', type: 'boolean', unsafe: OFF, commands: ['publish status'] },
 ];
 
 export const RETIRED_VARIABLES: readonly RetiredVariable[] = [
@@ -31,7 +33,11 @@ export const RETIRED_VARIABLES: readonly RetiredVariable[] = [
 ];
 
 /** The keys of site.yaml, as paths with dots. `*` stands for every key of a mapping. */
-export const RETIRED_SITE_KEYS: readonly RetiredName[] = [{ name: 'strictLevel', unsafe: LOWER_LEVELS }];
+export const RETIRED_SITE_KEYS: readonly RetiredName[] = [
+  { name: 'webhooks.*.rewindEvents', unsafe: OFF },
+  { name: 'publishers.*.rewindEvents', unsafe: OFF },
+  { name: 'strictLevel', unsafe: LOWER_LEVELS },
+];
 
 /** The keys of a node's configuration, in the same form. */
 export const RETIRED_NODE_KEYS: readonly RetiredName[] = [];

@@ -84,7 +84,6 @@ mirrors: {}
 #     from: beginning          # or a time such as 2027-01-05T09:30:00Z, or now, which the chart records as a time
 #     secret: orders           # a Secret whose key `secret` is the output of `ledgerline webhook secret`
 #     role: reader             # sends every transaction; `scoped` sends what the grant `orders` may read
-#     rewindEvents: false      # true first sends the event log.rewound after a rewind
 webhooks: {}
 
 # A publisher sends transactions to a broker: docs/brokers.md. It has the keys of a webhook except `secret`, and these.

@@ -58,11 +58,9 @@ webhooks:
     # A reader sends every transaction. With scoped, first set a grant that has the webhook's name.
     role: reader
     rewind: false
-    # After a rewind, first send the event log.rewound. The receiver must accept that type.
-    rewindEvents: false
     # By default, the signing secret is generated as SITE/secrets/orders.secret.
     # secretFile: orders.secret
-# See docs/brokers.md. A publisher also takes `role`, `rewind` and `rewindEvents`, as a webhook does.
+# See docs/brokers.md. A publisher also takes `role` and `rewind`, as a webhook does.
 publishers:
   events:
     to: nats://mq1:4222,mq2:4222 # or kafka://a:9092,b:9092, or amqps://mq/VHOST

@@ -121,7 +121,7 @@ const WEBHOOKS = {
   [REWIND_TYPE]: {
     operationId: 'receiveRewind',
     summary: 'Receive the notice of a restore',
-    description: 'With `--rewind-events`, this event precedes the transactions that a restored cluster sends for a partition.',
+    description: 'This event precedes the transactions that a restored cluster sends for a partition.',
     body: RewindEvent,
   },
 };

@@ -13,17 +13,22 @@ export interface Published {
   readonly log: string;
 }
 
-/** Runs the publisher of the command `main` against a new NATS server, until that has the event at `offset`. */
+/**
+ * Runs the publisher of the command `main` against a new NATS server, until that has the event at `offset`. The stream
+ * looks as if retention had emptied it, unless `isLost`. The run then ends once the publisher has refused it.
+ */
 export async function publishThrough(
   scope: CleanupScope,
   offset: number,
-  { main, url, database }: Readonly<Record<'main' | 'url' | 'database', string>>,
+  { main, url, database, isLost = false }: Readonly<Record<'main' | 'url' | 'database', string>> & { readonly isLost?: boolean },
 ): Promise<Published> {
   const rig = { broker: await startNats(scope), databases: [database, database], program: main } as const;
   const { start, waitFor, destination } = await publisherOf(scope, rig, { name: 'events', url });
+  if (!isLost) await rig.broker.append('events.earlier').then(() => rig.broker.call('STREAM.PURGE.events'));
   const instance = start(FLAGS);
+  if (isLost) await instance.logs(/was not published: the stream has lost its messages/);
   const isStored = async () => (await destination.read()).some(({ body }) => JSON.parse(body).data.offset === offset);
-  await waitFor(`the broker has offset ${offset}`, async () => instance.code !== undefined || (await isStored()));
+  await waitFor(`the broker has offset ${offset}`, async () => isLost || instance.code !== undefined || (await isStored()));
   await instance.stop();
   return { messages: await destination.read(), log: instance.err };
 }

@@ -1,6 +1,6 @@
 // The flags that the commands of webhooks and publishers share.
 import type { DeliveryKind } from '../../feeds/delivery/delivery-kind.ts';
-import { type ArgumentsOf, command, type Declaration } from '../common/declaration.ts';
+import { type ArgumentsOf, command } from '../common/declaration.ts';
 import { SHARED, TAG_FILTER, text, texts, toggle } from '../common/flags.ts';
 
 export function nameFlag({ noun }: DeliveryKind) {
@@ -17,7 +17,6 @@ export function selectionFlags(kind: DeliveryKind) {
     from: { ...text('Where to start if there is no checkpoint: beginning, or a time such as 2027-01-05T09:30:00Z'), demandOption: true },
     database: databaseFlag(kind),
     rewind: toggle('After a restore that has lost the checkpoint, continue from the restored offset'),
-    'rewind-events': toggle('In a restored cluster, first send the event log.rewound for each partition'),
     type: texts('Only transactions of this type, which is data.type in the body; repeatable'),
     account: texts('Only transactions that touched this account; repeatable'),
     'account-prefix': texts('Only transactions that touched an account with this prefix; repeatable'),
@@ -28,15 +27,14 @@ export function selectionFlags(kind: DeliveryKind) {
   } as const;
 }
 
-export function statusCommand<const Flags extends Declaration['flags']>(kind: DeliveryKind, flags: Flags) {
+export function statusCommand(kind: DeliveryKind) {
   return command('status [name]', `Show the positions, lag, lease holder and blocking events of ${kind.noun}s`, {
     name: text(`The name of one ${kind.noun} (default: all)`),
     ...SHARED,
     database: databaseFlag(kind),
-    ...flags,
   }).example(`$0 ${kind.command} status orders`, '');
 }
-export type StatusArguments = ArgumentsOf<ReturnType<typeof statusCommand<Record<never, never>>>>;
+export type StatusArguments = ArgumentsOf<ReturnType<typeof statusCommand>>;
 
 export function moveCommand(kind: DeliveryKind) {
   return command('move <name>', 'Set the next offset to deliver; the present one accepts new filters or a new caller', {

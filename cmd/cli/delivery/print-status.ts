@@ -3,37 +3,40 @@ import { readdirSync } from 'node:fs';
 import type { Holder } from '../../feeds/delivery/delivery-activity.ts';
 import { type DatabaseLocation, locateDatabase, openDeliveryDatabase } from '../../feeds/delivery/delivery-database.ts';
 import type { DeliveryKind } from '../../feeds/delivery/delivery-kind.ts';
-import type { DeliveryName } from '../../feeds/delivery/delivery-records.ts';
 import { type DeliveryStatus, type PartitionStatus, readStatuses } from '../../feeds/delivery/delivery-status.ts';
+import type { DeliveryIdentity } from '../../feeds/delivery/fenced-records.ts';
+import { replayHint } from '../../feeds/delivery/stream-losses.ts';
 import { CommandError, EXIT, type ExitCode } from '../../shared/exit.ts';
 import { shellLine } from '../../shared/shell.ts';
 import { type Context, withClient } from '../common/context.ts';
 import type { StatusArguments } from './delivery-flags.ts';
+import { moveCommandOf } from './with-delivery.ts';
 
 /** Twice the duration of the lease, which allows for some clock skew. */
 const EXPIRED_MS = 10_000;
 
-export function runStatus(
-  kind: DeliveryKind,
-  args: StatusArguments & { readonly check?: boolean | undefined },
-  context: Context,
-): Promise<ExitCode> {
+/** Exits with 1 while a loss is not replayed. */
+export function runStatus(kind: DeliveryKind, args: StatusArguments, context: Context): Promise<ExitCode> {
   const locations = locate(kind, args, context.env);
   return withClient(context, args, async (client) => {
     const statuses: DeliveryStatus[] = [];
+    const texts: string[] = [];
     for (const location of locations) {
       await using database = await openDeliveryDatabase(kind, location, { timeoutMs: client.settings.timeoutMs, isReadOnly: true });
-      statuses.push(...(await readStatuses(database, client, args.name)));
+      for (const status of await readStatuses(database, client, args.name)) {
+        statuses.push(status);
+        texts.push(textOf({ kind, moveCommand: moveCommandOf(kind, { ...args, name: status.name, location }) }, status));
+      }
       if (args.name !== undefined && statuses.length === 0)
         throw new CommandError(`${database.label} has no ${kind.noun} ${args.name}`, {
           code: 'NOT_FOUND',
           hint: 'check the name, --database and LEDGERLINE_DATABASE',
         });
     }
-    const text = (): string => statuses.map((status) => textOf(kind, status)).join('\n\n') || `the database has no ${kind.noun}s`;
+    const text = (): string => texts.join('\n\n') || `the database has no ${kind.noun}s`;
     client.render.jsonDocument(JSON.stringify({ [`${kind.noun}s`]: statuses }), text);
     const hasLoss = statuses.some(({ partitions }) => partitions.some(({ loss }) => loss !== undefined));
-    return args.check === true && hasLoss ? EXIT.failed : EXIT.ok;
+    return hasLoss ? EXIT.failed : EXIT.ok;
   });
 }
 
@@ -44,9 +47,11 @@ function locate(kind: DeliveryKind, args: StatusArguments, env: NodeJS.ProcessEn
   return files.length === 0 ? [locateDatabase(kind, args, env)] : files.sort().map((database) => locateDatabase(kind, { database }, env));
 }
 
-function textOf(kind: DeliveryKind, { name, filters, holder, partitions }: DeliveryStatus): string {
+type Commands = Pick<DeliveryIdentity, 'kind' | 'moveCommand'>;
+
+function textOf({ kind, moveCommand }: Commands, { name, filters, holder, partitions }: DeliveryStatus): string {
   const selection = filters === null ? 'set by the next run' : shellLine(filters);
-  const positions = partitions.map((status) => partitionText({ kind, name }, status));
+  const positions = partitions.map((status) => partitionText({ kind, moveCommand }, status));
   return [`${kind.noun} ${name}`, `filters: ${selection}`, `lease holder: ${holderText(holder)}`, ...positions].join('\n  ');
 }
 
@@ -58,7 +63,7 @@ function holderText(holder: Holder | null): string {
 }
 
 function partitionText(
-  { kind: { idHeader }, name }: DeliveryName,
+  { kind: { idHeader }, moveCommand }: Commands,
   { partition, checkpoint, lag, lagMs, error, caller, rightsChangedAt, blockedBy, loss }: PartitionStatus,
 ): string {
   const age = lagMs ? ` (${Math.round(lagMs / 1000)} s)` : '';
@@ -68,7 +73,7 @@ function partitionText(
   if (loss !== undefined)
     lines.push(
       `the stream has lost its messages from sequence ${loss.sequence}, detected at ${loss.detectedAt}`,
-      `replay them with \`ledgerline publish move ${name} --partition ${partition} --offset FIRST_MISSING\`, which clears this report`,
+      replayHint(moveCommand(partition, loss.offset ?? 'OFFSET')),
     );
   if (blockedBy !== undefined) {
     const { offset, webhookId, attempts, reason, hint, response } = blockedBy;

@@ -24,7 +24,6 @@ type Filter = 'type' | 'account' | 'accountPrefix' | 'tag' | 'caller' | 'partiti
 type RunArguments = DeliveryArguments & { readonly [Flag in Filter]?: readonly string[] | undefined } & {
   readonly from: string;
   readonly rewind: boolean;
-  readonly rewindEvents: boolean;
   readonly declined: boolean;
   readonly listen?: string | undefined;
 };
@@ -39,7 +38,7 @@ interface DeliveryRun {
 export async function runDelivery({ kind, options, start }: DeliveryRun, args: RunArguments, context: Context): Promise<ExitCode> {
   await runFeed({ name: prefixOf({ kind, name: args.name }), listen: parseFeedListen(args.listen), signal: context.signal }, (follow) =>
     withDelivery(kind, args, context, async (connected) => {
-      const delivery = { ...connected, client: deliveryClient(await tailClient(connected.client)), sendsRewindEvents: args.rewindEvents };
+      const delivery = { ...connected, client: deliveryClient(await tailClient(connected.client)) };
       checkTypes(args);
       await checkDefaultFile(delivery);
       await follow({

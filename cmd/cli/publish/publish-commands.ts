@@ -28,7 +28,5 @@ export const RUN = command('run <name>', 'Publish each transaction to a broker, 
   .example('$0 publish run events --from beginning --to amqps://mq/vhost --exchange ledger', '');
 export type RunArguments = ArgumentsOf<typeof RUN>;
 
-export const STATUS = statusCommand(PUBLISHER, {
-  check: toggle('Exit with status 1 if a NATS stream has lost messages since the last move'),
-});
+export const STATUS = statusCommand(PUBLISHER);
 export const MOVE = moveCommand(PUBLISHER);

@@ -18,5 +18,5 @@ export const RUN = command('run <name>', 'Post each transaction to a URL, at lea
 }).example('$0 webhook run orders --to https://orders.example.com/ledger --secret-file orders.secret --from beginning', '');
 export type RunArguments = ArgumentsOf<typeof RUN>;
 
-export const STATUS = statusCommand(WEBHOOK, {});
+export const STATUS = statusCommand(WEBHOOK);
 export const MOVE = moveCommand(WEBHOOK);

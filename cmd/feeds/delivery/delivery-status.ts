@@ -12,7 +12,7 @@ import {
   readNames,
   readRecords,
 } from './delivery-records.ts';
-import { readLoss, type StreamLoss } from './stream-losses.ts';
+import { firstLostOffset, readLoss, type StreamLoss } from './stream-losses.ts';
 
 export interface PartitionStatus extends Partial<PartitionLag> {
   readonly partition: number;
@@ -22,8 +22,8 @@ export interface PartitionStatus extends Partial<PartitionLag> {
   /** Why the lag is unknown. */
   readonly error?: string;
   readonly blockedBy: FailedEvent | undefined;
-  /** Set if the NATS stream has lost messages since the last move of this partition. */
-  readonly loss: StreamLoss | undefined;
+  /** Set if the NATS stream has lost messages since the last move of this partition. `offset` is the first, if known. */
+  readonly loss: (StreamLoss & { readonly offset: number | undefined }) | undefined;
 }
 
 export interface DeliveryStatus {
@@ -63,7 +63,8 @@ async function readStored(records: Records, delivery: DeliveryName) {
     const blockedBy = failures.find((event) => event.partition === partition && event.offset > checkpoint);
     const { name: caller, changedAt } = callers.get(partition) ?? {};
     const change = changedAt === undefined ? {} : { rightsChangedAt: changedAt };
-    const loss = await readLoss(records, delivery, partition);
+    const recorded = await readLoss(records, delivery, partition);
+    const loss = recorded && { ...recorded, offset: await firstLostOffset(records, delivery, partition) };
     partitions.push({ partition, checkpoint, cluster, caller: caller || undefined, ...change, blockedBy, loss });
   }
   return { name: delivery.name, filters, holder, partitions };

@@ -41,7 +41,6 @@ export interface Delivery extends DeliveryIdentity {
   readonly client: DeliveryClient;
   readonly records: DeliveryRecords;
   readonly database: DeliveryDatabase;
-  readonly sendsRewindEvents: boolean;
 }
 
 /** What a kind of delivery adds to the consumer. */
@@ -158,7 +157,7 @@ export function consume(
     kind: delivery.kind.noun,
     explain: (...failure) => explain(delivery, ...failure),
     forwardsBodies: true,
-    prelude: delivery.sendsRewindEvents ? rewindPrelude({ delivery, activity, sendNotice }) : undefined,
+    prelude: rewindPrelude({ delivery, activity, sendNotice }),
     acceptHint: (partition, next) =>
       `run \`${delivery.moveCommand(partition, next ?? 'OFFSET')}\` while no instance runs${next === undefined ? offsetHint : ''}`,
   };

@@ -30,7 +30,7 @@ export function writeAnnounced(records: Records, name: PartitionName, announced:
   return records.set(keyOf(name), JSON.stringify({ v: ANNOUNCED_VERSION, ...announced }));
 }
 
-/** Runs in the transaction that takes a checkpoint out of the cluster `earlier`, with or without the flag. */
+/** Runs in the transaction that takes a checkpoint out of the cluster `earlier`. */
 export async function recordDeparture(records: Records, name: PartitionName, earlier: string): Promise<void> {
   const known = (await readAnnounced(records, name))?.cluster;
   await writeAnnounced(records, name, { cluster: known ?? earlier, hasLeft: true });
@@ -67,6 +67,9 @@ export function restoredOffsetOf({ cluster, ancestors, announced, handled }: Con
   if (newest === undefined) return announced === undefined ? undefined : offset;
   // An equal digest proves a shared history even beyond a fork.
   const isProven = !isOffsetOnly(handled) && !isOfCluster(parseCursor(handled), cluster);
+  // The delivery has begun after the restore, or has sent its events since. A `move` has sent nothing.
+  const hasPassed = offset > newest && !isProven && (announced === undefined || !isOffsetOnly(handled));
+  if (hasPassed) return undefined;
   const fork = Math.min(newest, ...forks.filter((one) => one >= offset));
   return isProven ? Math.max(fork, offset) : fork;
 }

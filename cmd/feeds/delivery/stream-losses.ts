@@ -7,6 +7,8 @@ export interface StreamLoss {
   /** The first sequence of the stream that is lost. */
   readonly sequence: number;
   readonly detectedAt: string;
+  /** Nothing is sent after it. Absent from the record of a loss that a publisher has already passed. */
+  readonly isBlocking?: true | undefined;
 }
 
 /** The origin of a partition that was never moved is its first checkpoint. */
@@ -19,8 +21,20 @@ const acknowledgedKey = (name: DeliveryName, partition: number): string => `${pr
 export async function readLoss(records: Records, name: DeliveryName, partition: number): Promise<StreamLoss | undefined> {
   const text = await records.get(lossKey(name, partition));
   if (text === undefined) return undefined;
-  const { origin, sequence, detectedAt }: StreamLoss & { readonly origin: string } = JSON.parse(text);
-  return origin === (await readOrigin(records, name, partition)) ? { sequence, detectedAt } : undefined;
+  const { origin, ...loss }: StreamLoss & { readonly origin: string } = JSON.parse(text);
+  return origin === (await readOrigin(records, name, partition)) ? loss : undefined;
+}
+
+/** The offset that replays a loss, if the stream has lost everything since the partition's first checkpoint. */
+export async function firstLostOffset(records: Records, name: DeliveryName, partition: number): Promise<number | undefined> {
+  const origin = await readOrigin(records, name, partition);
+  return (await readLoss(records, name, partition))?.sequence === 1 && FIRST_ORIGIN.test(origin) ? Number(origin) + 1 : undefined;
+}
+
+/** `move` is the command, with the placeholder OFFSET if the first lost offset is unknown. */
+export function replayHint(move: string): string {
+  const offset = move.includes(' --offset OFFSET') ? ', where OFFSET is the first that the stream lacks' : '';
+  return `replay them with \`${move}\`${offset}`;
 }
 
 /**
@@ -32,7 +46,8 @@ export async function writeLoss(records: Records, name: DeliveryName, loss: Stre
     const isMoved = !FIRST_ORIGIN.test(origin) && origin !== (await records.get(acknowledgedKey(name, partition)));
     if (isMoved && !loss.isWitnessed) continue;
     const { sequence, detectedAt } = (await readLoss(records, name, partition)) ?? loss;
-    await records.set(lossKey(name, partition), JSON.stringify({ origin, sequence: Math.min(sequence, loss.sequence), detectedAt }));
+    const merged = { origin, sequence: Math.min(sequence, loss.sequence), detectedAt, isBlocking: true };
+    await records.set(lossKey(name, partition), JSON.stringify(merged));
   }
 }
 

@@ -8,6 +8,7 @@ import { type Delivery, explain } from '../delivery/delivery.ts';
 import type { Activity } from '../delivery/delivery-activity.ts';
 import { labelOf, prefixOf } from '../delivery/delivery-records.ts';
 import { isAnnounced, readAnnounced } from '../delivery/rewind-record.ts';
+import { checkNoLoss } from './nats-reports.ts';
 
 interface LastEvent {
   readonly place: string;
@@ -37,7 +38,7 @@ export class LastEvents {
     this.#parts = parts;
   }
 
-  /** As `MessageBatch.storedThrough`. Stops the feed if the log lacks the event. */
+  /** As `MessageBatch.storedThrough`. Rejects after a loss, and stops the feed if the log lacks the event. */
   async storedThrough(body: Buffer | undefined, next: Next): Promise<number> {
     const { delivery, activity, log } = this.#parts;
     const { partition } = next;
@@ -46,6 +47,7 @@ export class LastEvents {
     const announced = await delivery.records.asHolder(partition, activity, (records) => readAnnounced(records, name));
     const { timestamp, data } = JSON.parse(body?.toString() ?? '{}');
     const place: string | undefined = data?.place;
+    await checkNoLoss(delivery, [partition], place === undefined ? undefined : Math.min(parseCursor(place).offset, next.offset - 1));
     if (place === undefined) return 0;
     const shared = await this.#sharedThrough({ place, timestamp }, next);
     // What a notice has made unconfirmed must be sent again, even if the log has it.

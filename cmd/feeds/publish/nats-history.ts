@@ -62,13 +62,15 @@ export class StreamHistory {
     return state;
   }
 
-  /** Runs a write that is conditional on `state`. If it succeeds below a sequence that was seen, that one was lost. */
-  async write(state: StreamState, generation: string, write: () => Promise<number>): Promise<number> {
+  /** Whether a higher sequence was seen. A write could then take the place of a lost message that is not reported yet. */
+  isBehind({ sequence }: StreamState): boolean {
+    return sequence < this.#seen.sequence;
+  }
+
+  /** Runs a write once every loss is recorded. */
+  async write(generation: string, write: () => Promise<number>): Promise<number> {
     await this.#reports.flush();
-    const [seen, loss] = [this.#seen, this.#loss];
     const count = await write();
-    if (this.#loss === loss && state.sequence < seen.sequence) this.#report(state, state.sequence + 1);
-    await this.#reports.flush();
     this.#reports.acknowledged(generation);
     return count;
   }

@@ -1,8 +1,10 @@
-// Writes what a publisher finds in its NATS stream to its log and its database. It does not load the NATS client.
+// Writes what a publisher finds in its NATS stream to its log and its database, and stops it after a loss.
+// It does not load the NATS client.
 import type { Logger } from 'pino';
 import type { Delivery } from '../delivery/delivery.ts';
-import { writeRecords } from '../delivery/delivery-records.ts';
-import { writeAcknowledged, writeLoss } from '../delivery/stream-losses.ts';
+import { readRecords, writeRecords } from '../delivery/delivery-records.ts';
+import { firstLostOffset, readLoss, replayHint, writeAcknowledged, writeLoss } from '../delivery/stream-losses.ts';
+import { Refusal } from './broker.ts';
 import type { LossReports } from './nats-history.ts';
 
 /** Returns a function that logs the warning at its first call. */
@@ -26,7 +28,7 @@ export function lossReports(delivery: Delivery, log: Logger): Omit<LossReports, 
     lost(loss) {
       log.error(
         { event: 'publisher-stream-truncated', sequence: loss.sequence },
-        'the stream has lost acknowledged messages, or was created again: replay them with `ledgerline publish move`, unless that is done',
+        'the stream has lost acknowledged messages, or was created again: nothing is sent until `ledgerline publish move` replays them',
       );
       unrecorded.add({ ...loss, detectedAt: new Date().toISOString() });
     },
@@ -43,4 +45,20 @@ export function lossReports(delivery: Delivery, log: Logger): Omit<LossReports, 
       writeRecords(delivery.database, (records) => writeAcknowledged(records, delivery)).catch(() => generations.delete(generation));
     },
   };
+}
+
+/**
+ * Rejects while one of these partitions has a loss, because later events would overtake the lost ones. `keptThrough` is
+ * the offset of the stream's last event, if the caller has read it.
+ */
+export async function checkNoLoss(delivery: Delivery, partitions: readonly number[], keptThrough?: number): Promise<void> {
+  await readRecords(delivery.database, async (records) => {
+    for (const partition of partitions) {
+      const loss = await readLoss(records, delivery, partition);
+      if (loss?.isBlocking !== true) continue;
+      const offset = keptThrough === undefined ? await firstLostOffset(records, delivery, partition) : keptThrough + 1;
+      const hint = replayHint(delivery.moveCommand(partition, offset ?? 'OFFSET'));
+      throw new Refusal(`the stream has lost its messages from sequence ${loss.sequence}`, hint);
+    }
+  });
 }

@@ -132,6 +132,8 @@ export class StreamConnection implements BrokerConnection {
     this.#position = undefined;
     // The sequence is read first, so that any later write by another instance fails the first condition.
     const position: Position = cached?.lease.aborted === false ? cached : { ...(await this.check()), lease, stored: new Map() };
+    if (this.#history.isBehind(position))
+      throw new Conflict(`the stream ${this.#target.stream} is behind a sequence that it has reported`, "check the servers' logs");
     const remembered = isNotice ? undefined : position.stored.get(source);
     const event = remembered === undefined ? await this.#findLastEvent(batch, position) : undefined;
     const storedOffset = remembered ?? (await batch.storedThrough(event?.body));
@@ -141,7 +143,7 @@ export class StreamConnection implements BrokerConnection {
       return known;
     }
     const idSuffix = isNotice ? `.after${event?.sequence ?? 0}` : '';
-    const count = await this.#history.write(position, generation, () => this.#publish(batch, position, idSuffix));
+    const count = await this.#history.write(generation, () => this.#publish(batch, position, idSuffix));
     const [sequence, last] = [position.sequence + count, messages[count - 1]];
     if (!isNotice && last !== undefined) {
       position.stored.set(source, last.offset);

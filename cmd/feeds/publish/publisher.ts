@@ -14,7 +14,7 @@ import { destinationOf, type Target } from './broker-target.ts';
 import { type EventMessage, messageEncoder, referenceTo } from './event-message.ts';
 import { LastEvents } from './last-event.ts';
 import { StreamHistory } from './nats-history.ts';
-import { lossReports, unbatchedWarning } from './nats-reports.ts';
+import { checkNoLoss, lossReports, unbatchedWarning } from './nats-reports.ts';
 
 /** One batch is in flight while the next is read. */
 const PENDING_MAX = 2 * BATCH_MESSAGES_MAX;
@@ -39,7 +39,11 @@ export async function startPublisher(delivery: Delivery, settings: PublisherSett
     );
   const link = new BrokerLink(settings, await loadConnector(delivery, target, log));
   const { ended, status, close } = new Publisher({ delivery, settings, selection, link, log }).running;
-  return { ended: ended.finally(() => link.close()), status, close, probe: () => link.check() };
+  const probe = async (): Promise<void> => {
+    await link.check();
+    if (target.broker === 'nats') await checkNoLoss(delivery, selection.partitions);
+  };
+  return { ended: ended.finally(() => link.close()), status, close, probe };
 }
 
 /** The destination that has the events up to the checkpoints, if there are any. */

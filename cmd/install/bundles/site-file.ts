@@ -53,7 +53,6 @@ const sender = feed.extend({
   to: line,
   from: line,
   role: role.default('reader'),
-  rewindEvents: z.boolean().default(false),
 });
 const webhook = sender.extend({
   secretFile: line.optional(),

@@ -180,7 +180,6 @@ function feeds(inputs: Inputs): Service[] {
     const [directory, port] = [`/etc/ledgerline-feed/${name}`, FIRST_FEED_PORT + at];
     const { command, secrets, broker } = feedCommand(inputs, { name, directory });
     if (feed.rewind) command.push('--rewind');
-    if ('rewindEvents' in feed && feed.rewindEvents) command.push('--rewind-events');
     // The lost rows of a mirror show what to resubmit.
     const runsInRestore = isPaused(site) && Object.hasOwn(site.mirrors, name) && feed.rewind;
     const files = {

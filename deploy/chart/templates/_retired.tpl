@@ -4,6 +4,8 @@ stands for every key of a mapping. values.schema.json accepts them as `retired`,
 */}}
 {{- define "ledgerline.retired" -}}
 strictLevel: ["0", "1", "2"]
+webhooks.*.rewindEvents: ["false"]
+publishers.*.rewindEvents: ["false"]
 {{- end }}
 
 {{/* Prints a line for each retired value that has such a setting. */}}

@@ -22,9 +22,6 @@
             {{- if $settings.rewind }}
             - --rewind
             {{- end }}
-            {{- if $settings.rewindEvents }}
-            - --rewind-events
-            {{- end }}
             - --listen={{ include "ledgerline.listenHost" $ }}:7602
             {{- include "ledgerline.items" $settings.args | nindent 12 }}
           env:

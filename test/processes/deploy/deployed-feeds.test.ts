@@ -141,7 +141,7 @@ describe('a deployed feed', { skip: needs('PostgreSQL') }, () => {
     const nats = await startNats(context, { program: CURRENT_NATS, password, authentication });
     const stream = await nats.create('LEDGER');
     return {
-      settings: { to: nats.url, stream: 'LEDGER', subject: 'LEDGER', from: 'beginning', tlsFirst: true, rewindEvents: true },
+      settings: { to: nats.url, stream: 'LEDGER', subject: 'LEDGER', from: 'beginning', tlsFirst: true },
       credentials: JSON.stringify({ username: USERNAME, password }),
       tls: { brokerCa: ca, brokerCertificate: certificate, brokerKey: key },
       arrived: async (key: string) => (await stream.read()).some(({ body }) => body.includes(key)),

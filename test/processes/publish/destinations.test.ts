@@ -127,6 +127,7 @@ describe('the destination of a publisher on NATS', { skip: needs('NATS', 'Postgr
     first.kill('SIGSTOP');
     try {
       await recreate();
+      await shop.move('--offset 1');
       const successor = shop.start();
       await shop.catchesUp();
       await successor.stop();
@@ -134,9 +135,11 @@ describe('the destination of a publisher on NATS', { skip: needs('NATS', 'Postgr
     } finally {
       first.kill('SIGCONT');
     }
-    await shop.catchesUp();
-    await first.stop();
-    assert.ok((first.err.match(/"publisher-stream-truncated","sequence":1/g)?.length ?? 0) >= 2, first.err);
+    await first.logs(/(?:"publisher-stream-truncated","sequence":1.*){2}/s);
+    await shop.waitFor('the event is blocked', async () =>
+      /has lost its messages/.test((await shop.partitions())[0]?.blockedBy?.reason ?? ''),
+    );
+    assert.equal(await shop.destination.count(), 0);
   });
 
   // The last message was of another generation, so the instance used to send its batch again after that message.

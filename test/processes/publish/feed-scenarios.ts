@@ -141,9 +141,9 @@ async function restore(context: CleanupScope, rig: Rig): Promise<void> {
   const site = await restorableSite(scope);
   const pay = (key: string) => site.ledger.accounts().transfer({ key, from: 'buyer', to: 'merchants:7', amount: 1n });
   const publisher = (name: string) => publisherOf(scope, rig, { name, url: site.url });
-  const publishes = async ({ start, stores, destination }: typeof early, offsets: number[], flags = '') => {
+  const publishes = async ({ start, waitFor, destination }: typeof early, offsets: number[], flags = '') => {
     const instance = start(flags);
-    await stores(offsets.length);
+    await waitFor('the events are stored', async () => offsetsOf(await destination.read()).length >= offsets.length);
     await instance.stop();
     assert.deepEqual(offsetsOf(await destination.read()), offsets);
     return instance;
@@ -167,7 +167,7 @@ async function restore(context: CleanupScope, rig: Rig): Promise<void> {
     assert.equal(await one.destination.count(), 3);
     const rewound = await publishes(one, [1, 2, 3, 3, 4], '--rewind');
     if (one === late) assert.match(rewound.err, /"publisher-rewound"/);
-    const stored = await one.destination.read();
+    const stored = (await one.destination.read()).filter((message) => eventOf(message).type !== 'log.rewound');
     assert.deepEqual(
       stored.slice(2).map((message) => eventOf(message).data.key),
       ['lost', 'new', 'newer'],
@@ -186,7 +186,7 @@ async function rewindEvents(context: CleanupScope, rig: Rig): Promise<void> {
   const publisher = (name: string) => publisherOf(scope, rig, { name, url: site.url });
   /** `R` stands for the notice. The other partitions of a Kafka topic have nothing else. */
   const publishes = async ({ start, stores, destination }: typeof late, events: string, flags = '') => {
-    const instance = start(`--rewind --rewind-events ${flags}`);
+    const instance = start(`--rewind ${flags}`);
     const idle = rig.broker.kind === 'kafka' && events.includes('R') ? range(2, KAFKA_PARTITIONS).map(() => 'R') : [];
     await stores(events.length + idle.length);
     await instance.stop();

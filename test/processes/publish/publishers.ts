@@ -45,7 +45,7 @@ export function eventOf({ body }: BrokerMessage): ReturnType<typeof JSON.parse> 
 }
 
 export function offsetsOf(messages: readonly BrokerMessage[], partition = 1): number[] {
-  return messages.map(eventOf).flatMap(({ data }) => (data.partition === partition ? [data.offset] : []));
+  return messages.map(eventOf).flatMap(({ data }) => (data.partition === partition ? (data.offset ?? []) : []));
 }
 
 export function range(from: number, to: number): number[] {
@@ -75,8 +75,8 @@ export async function publisherOf(scope: CleanupScope, rig: Rig, { name, url, ..
   const commands = deliveryOf(scope, { command: 'publish', name, defaults, variables, directory, program: rig.program });
   const instances: Instance[] = [];
   const partitions = async (...flags: string[]): Promise<DeliveryStatus['partitions']> => {
-    const { code, out } = await commands.status('-o', 'json', ...flags);
-    return code === 0 ? JSON.parse(out).publishers[0].partitions : [];
+    const { out } = await commands.status('-o', 'json', ...flags);
+    return JSON.parse(out || '{}').publishers?.[0].partitions ?? [];
   };
   /** Like `until`, with the logs of the instances in its error. */
   const waitFor = (what: string, condition: () => Promise<boolean>) =>

@@ -115,10 +115,8 @@ for (const commit of releasesFrom('6b5cdc4')) {
   }, async (context) => {
     const { cluster, ledger } = await startFixtureNode(context, copying(fixture));
     const options = { url: cluster.url, database: (await loadDump(context, join(fixture, 'publishers.sql'))).url };
-    const { messages, log } = await publishThrough(context, await ledger.committedOffset(), { ...options, main: MAIN });
+    const { messages } = await publishThrough(context, await ledger.committedOffset(), { ...options, main: MAIN });
     assert.deepEqual(comparable(messages), comparable(JSON.parse(await readFile(join(fixture, 'published.json'), 'utf8'))));
-    // The stream is new, and only the release's records show that it should have had messages.
-    assert.match(log, /publisher-stream-truncated/);
 
     const [{ main }, offset] = [await releasedVersion(commit), await commitMarker(ledger, 'rolled-back')];
     const continued = await publishThrough(context, offset, { ...options, main });
@@ -126,5 +124,10 @@ for (const commit of releasesFrom('6b5cdc4')) {
       continued.messages.map(({ body }) => JSON.parse(body).data.offset),
       [offset],
     );
+
+    // The stream is new, and only the release's records show that it should have had messages.
+    const stopped = await publishThrough(context, await commitMarker(ledger, 'blocked'), { ...options, main: MAIN, isLost: true });
+    assert.deepEqual(stopped.messages, []);
+    assert.match(stopped.log, /publisher-stream-truncated/);
   });
 }

@@ -204,10 +204,11 @@ describe('a webhook on a cluster', { skip: needs('PostgreSQL') }, () => {
       await deliver(one, caller, end + 3);
       assert.deepEqual(one.receiver.offsets, [end + 1, end + 2, end + 3]);
     }
-    const [committed, resubmitted] = late.receiver.deliveries;
+    const [notice, committed, resubmitted] = late.receiver.deliveries;
+    assert.equal(notice?.event.type, 'log.rewound');
     assert.deepEqual([committed?.event.data.key, resubmitted?.id], [declined?.event.data.key, lost?.id]);
     assert.notEqual(committed?.id, declined?.id);
-    assert.notEqual(scoped.receiver.deliveries[1]?.id, lostScoped?.id);
+    assert.notEqual(scoped.receiver.deliveries[2]?.id, lostScoped?.id);
   });
 
   test('stops at a compacted offset, and continues after the move of its hint', async () => {

@@ -44,8 +44,9 @@ export class Receiver {
     return receiver;
   }
 
+  /** Of the transactions. `log.rewound` has none. */
   get offsets(): number[] {
-    return this.deliveries.map(({ event }) => event.data.offset);
+    return this.deliveries.flatMap(({ event }) => event.data.offset ?? []);
   }
 
   async receives(offset: number, times = 1): Promise<void> {

@@ -1,4 +1,4 @@
-// `--rewind-events` after real restores: when the notice is sent, and what the example receiver makes of it.
+// `log.rewound` after real restores: when the notice is sent, and what the example receiver makes of it.
 import assert from 'node:assert/strict';
 import { writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
@@ -14,7 +14,7 @@ import { Cleanups, until, variablesFor } from '../../support/processes.ts';
 import { startPython, urlOf, webhookOf } from './instances.ts';
 import { type Receiver, SECRET } from './receiver.ts';
 
-const FLAGS = '--rewind --rewind-events';
+const FLAGS = '--rewind';
 const MERCHANT = 'merchants:7';
 
 /** The offset of each transaction, and `restored OFFSET` for a notice. */
@@ -36,8 +36,8 @@ describe('the event log.rewound', { skip: needs('PostgreSQL'), concurrency: 2 },
       for (const key of keys) await site.accounts.transfer(fund(key, 'ann', 1n));
     };
     const webhook = (name: string) => webhookOf(context, name, { ...variablesFor(site.cluster), LEDGERLINE_DATABASE: database });
-    const all = await Promise.all([webhook('failing'), webhook('idle'), webhook('ahead'), webhook('stopped'), webhook('unaware')]);
-    const [failing, idle, ahead, stopped, unaware] = all;
+    const all = await Promise.all([webhook('failing'), webhook('idle'), webhook('ahead'), webhook('stopped'), webhook('steady')]);
+    const [failing, idle, ahead, stopped, steady] = all;
     const delivers = async ({ run, receiver }: typeof idle, flags: string, events: (string | number)[]) => {
       receiver.deliveries.length = 0;
       const instance = run(flags);
@@ -56,7 +56,7 @@ describe('the event log.rewound', { skip: needs('PostgreSQL'), concurrency: 2 },
     await pay('kept');
     await site.save();
     await pay('lost');
-    await Promise.all([failing, stopped, unaware].map((one) => delivers(one, '', [1, 2, 3])));
+    await Promise.all([failing, stopped, steady].map((one) => delivers(one, '', [1, 2, 3])));
     await delivers(idle, `${FLAGS} --account bob`, [1]);
     // Offset 3 is acknowledged, but the checkpoint stays before the fork. The consumer itself then rewinds.
     const { respond } = ahead.receiver;
@@ -70,15 +70,14 @@ describe('the event log.rewound', { skip: needs('PostgreSQL'), concurrency: 2 },
     await restore();
     const notice = await delivers(idle, `${FLAGS} --account bob`, ['restored 2']);
     assert.deepEqual(RewindEvent.parse(notice.event).data, { partition: 1, restoredOffset: 2, cluster: site.ledger.cluster });
-    await ahead.run('--rewind-events').exits(1, /OTHER_HISTORY/);
+    await ahead.run().exits(1, /OTHER_HISTORY/);
     assert.deepEqual(eventsOf(ahead.receiver), []);
     await delivers(ahead, FLAGS, ['restored 2', 2]);
 
     assert.equal((await site.run('resume')).code, 0);
     await pay('new', 'newer');
     // The resume is a void at offset 3.
-    await delivers(unaware, '--rewind', [4, 5]);
-    await delivers(unaware, '--rewind-events', ['restored 2']);
+    await delivers(steady, FLAGS, ['restored 2', 4, 5]);
     failing.receiver.respond = (response) => response.writeHead(500).end();
     const killed = failing.spawn(`${FLAGS} --concurrency 8`);
     const shown = new RegExp(`blocked by offset 3, webhook-id ${notice.id}\n.*log.rewound: the receiver responded with 500`);
@@ -94,9 +93,9 @@ describe('the event log.rewound', { skip: needs('PostgreSQL'), concurrency: 2 },
     await site.save();
     await restore();
     await delivers(failing, FLAGS, ['restored 2', 2, 4, 5]);
-    await stopped.followHint(await stopped.run('--rewind-events').exits(1, /OTHER_HISTORY/), '3');
-    await delivers(stopped, '--rewind-events', ['restored 2', 4, 5]);
-    assert.notEqual((await delivers(unaware, FLAGS, ['restored 5'])).id, notice.id);
+    await stopped.followHint(await stopped.run().exits(1, /OTHER_HISTORY/), '3');
+    await delivers(stopped, '', ['restored 2', 4, 5]);
+    assert.notEqual((await delivers(steady, FLAGS, ['restored 5'])).id, notice.id);
   });
 
   test("gives the example receiver the ledger's totals after an exclusion", { skip: needs('Python') }, async (context) => {

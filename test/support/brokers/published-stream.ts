@@ -24,6 +24,7 @@ export class PublishedStream {
   /** Includes the transactions that a restore has lost, because the broker keeps them. */
   readonly #expected: string[] = [];
   #checkedOffset = 0;
+  #isRewound = false;
 
   private constructor(broker: TestNats, destination: TestDestination) {
     this.settings = { to: broker.url, stream: STREAM, from: 'beginning' };
@@ -54,15 +55,19 @@ export class PublishedStream {
     assert.ok(from <= to, 'nothing has committed since the last check');
     for await (const transaction of ledger.tail({ from, to })) if (!transaction.isVoid) this.#expected.push(describe(transaction));
     this.#checkedOffset = to;
-    const read = async () => (await this.#destination.read()).map(({ body }) => describe(JSON.parse(body).data));
+    const events = async () => (await this.#destination.read()).map(({ body }) => JSON.parse(body));
+    const read = async () => (await events()).flatMap(({ type, data }) => (type === 'log.rewound' ? [] : describe(data)));
     await until(`the stream ends with ${this.#expected.at(-1)}`, async () => (await read()).at(-1) === this.#expected.at(-1), SETTLE_MS);
     assert.deepEqual(await read(), this.#expected);
+    const isAnnounced = (await events()).some(({ type, data }) => type === 'log.rewound' && data.cluster === ledger.cluster);
+    assert.ok(isAnnounced || !this.#isRewound, 'the stream lacks log.rewound');
   }
 
   /** Expects the stream to continue after this offset of a restored cluster. */
   rewindTo(offset: number): void {
     assert.ok(offset < this.#checkedOffset, 'the restore loses no published event');
     this.#checkedOffset = offset;
+    this.#isRewound = true;
   }
 }
 

@@ -47,7 +47,7 @@ describe('a publisher of the chart', { skip: needs('Helm') }, () => {
     assert.equal(pod.containers[0].volumeMounts.at(-1).name, 'broker');
   });
 
-  test('can announce a rewind, as a webhook can and a mirror cannot', () => {
+  test('ignores the retired rewindEvents, as a webhook does', () => {
     const orders = { ...FEED, to: 'https://orders.example.com', secret: 'orders', rewind: true, rewindEvents: true };
     const publishers = { on: { ...NATS, rewindEvents: true }, off: { ...KAFKA, rewindEvents: false, tlsFirst: false } };
     const manifests = render({ ...MINIMAL, webhooks: { orders }, publishers });
@@ -55,11 +55,7 @@ describe('a publisher of the chart', { skip: needs('Helm') }, () => {
       find(manifests, `Deployment/ledger-${name}`).spec.template.spec.containers[0].args.filter((arg: string) =>
         /^--(rewind|tls)/.test(arg),
       );
-    assert.deepEqual(['webhook-orders', 'publisher-on', 'publisher-off'].map(flagsOf), [
-      ['--rewind', '--rewind-events'],
-      ['--rewind-events'],
-      [],
-    ]);
+    assert.deepEqual(['webhook-orders', 'publisher-on', 'publisher-off'].map(flagsOf), [['--rewind'], [], []]);
     const mirrors = { books: { databaseSecret: 'books', rewindEvents: true } };
     assert.throws(() => render({ ...MINIMAL, mirrors }), /mirrors.books.*rewindEvents.* not allowed/);
   });

@@ -156,13 +156,13 @@ test('a client certificate is copied apart from its key, and its renewal restart
   );
 });
 
-test('a publisher and a webhook can announce a rewind, and a mirror cannot', async (t) => {
+test('a publisher and a webhook ignore the retired rewindEvents', async (t) => {
   const { change, commandOf } = await setUp(t);
   const webhooks = { orders: { ...WEBHOOK, rewind: true, rewindEvents: true } };
   await change({ webhooks, publishers: { on: { ...NATS, rewindEvents: true }, off: { ...KAFKA, rewindEvents: false, tlsFirst: false } } });
   assert.deepEqual(
     ['orders', 'on', 'off'].map((name) => commandOf(name)?.match(/--(rewind|tls)\S*/g)),
-    [['--rewind', '--rewind-events'], ['--rewind-events'], null],
+    [['--rewind'], null, null],
   );
   const output = await change({ mirrors: { books: { databaseFile: 'books.url', rewindEvents: true } } }, 2);
   assert.match(output, /mirrors.books.rewindEvents: unknown key/);

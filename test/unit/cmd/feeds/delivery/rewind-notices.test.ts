@@ -94,7 +94,7 @@ test('after two restores, the notice has the lowest fork that is not announced',
   }
 });
 
-test('a notice does not doubt what an instance without the flag has delivered in between', async () => {
+test('a notice does not doubt what an earlier release has delivered in between', async () => {
   const { start } = newDatabase();
   await start(A);
   await start(B);
@@ -104,13 +104,27 @@ test('a notice does not doubt what an instance without the flag has delivered in
 test('a cursor of an earlier cluster raises the offset beyond the fork, and any other position does not', async () => {
   for (const [handled, expected] of [
     [cursorOf(A, 12), 12],
-    [cursorOf(B, 12), 10],
+    [cursorOf(B, 10), 10],
     ['12', 10],
   ] as const) {
     const { start } = newDatabase();
     await start(A);
     assert.deepEqual(await (await start(B)).offsets(handled), [expected], handled);
   }
+});
+
+test('no notice is sent late, for a restore that the checkpoint has passed', async () => {
+  const { start, record } = newDatabase();
+  await start(A);
+  assert.deepEqual(await (await start(B)).offsets(cursorOf(B, 11)), []);
+  assert.equal(await record(), `{"v":1,"cluster":"${B}"}`);
+  assert.deepEqual(await (await start(C)).offsets(cursorOf(B, 15)), [20]);
+  for (const [handled, expected] of [
+    ['10', [10]],
+    ['11', []],
+    [cursorOf(B, 11), []],
+  ] as const)
+    assert.deepEqual(await (await newDatabase().start(B)).offsets(handled), expected, `without a record, at ${handled}`);
 });
 
 test('a move into another cluster makes a notice due, and a second move keeps it', async () => {

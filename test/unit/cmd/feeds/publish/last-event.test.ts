@@ -38,7 +38,7 @@ async function publisherOf(context: TestContext, failure?: Error) {
   const client = { ledger, signal: context.signal, checkCursor, checkGrant: async () => {} };
   const stops: string[] = [];
   const events = new LastEvents({
-    ...{ delivery: { ...identity, client, records, database, sendsRewindEvents: true }, activity, rewind: true },
+    ...{ delivery: { ...identity, client, records, database }, activity, rewind: true },
     log: pino({ enabled: false }),
     stop: (error) => stops.push(`${describeError(error).code} ${/`(.*?)`/.exec(describeError(error).hint ?? '')?.[1]}`),
   });

@@ -24,7 +24,6 @@ function historyOf(context: TestContext, { isContinued = false, isReplicated = f
     read: (sequence: number, created?: string) => history.read(async () => stateAt(sequence, created)),
     /** Gives the responses in turn. */
     readTwice: (...sequences: number[]) => history.read(async () => stateAt(Number(sequences.shift()))),
-    writeAfter: (sequence: number, write = async () => 1) => history.write(stateAt(sequence), 'first', write),
     remember: (sequence: number) => history.remember(1, { created: CREATED, sequence, generation: 'first', body: Buffer.from('event') }),
     recalls: (sequence: number, created?: string) => history.lastEvent(1, 'first', stateAt(sequence, created)) !== undefined,
   };
@@ -98,26 +97,28 @@ test('a leader that lags is no loss, unless it stays behind', async (context) =>
   assert.deepEqual(reports, [7]);
 });
 
-test('a sequence that is assigned twice is a loss', async (context) => {
-  const { reports, read, writeAfter } = historyOf(context, { isReplicated: true });
-  await read(7);
-  await writeAfter(7);
-  await assert.rejects(writeAfter(5, () => Promise.reject(new Error('wrong last sequence'))));
-  assert.deepEqual(reports, []);
-  await writeAfter(6);
-  await writeAfter(7);
-  assert.deepEqual(reports, [7]);
+test('a replicated stream is behind until it has caught up, or its loss is reported', async (context) => {
+  const { history, reports, read } = historyOf(context, { isReplicated: true });
+  for (const [sequence, isBehind] of [
+    [7, false],
+    [6, true],
+    [7, false],
+    [6, true],
+  ] as const)
+    assert.equal(history.isBehind(await read(sequence)), isBehind);
+  context.mock.timers.tick(LAG_MS_MAX);
+  assert.deepEqual([history.isBehind(await read(6)), reports], [false, [7]]);
 });
 
 test('nothing is written until a loss is recorded', async (context) => {
-  const { reports, database, read, writeAfter } = historyOf(context, { isContinued: true });
+  const { history, reports, database, read } = historyOf(context, { isContinued: true });
   const write = context.mock.fn(async () => 1);
   database.isDown = true;
   await assert.rejects(read(0), /the database is down/);
-  await assert.rejects(writeAfter(0, write), /the database is down/);
+  await assert.rejects(history.write('first', write), /the database is down/);
   assert.equal(write.mock.callCount(), 0);
   database.isDown = false;
-  await writeAfter(0, write);
+  await history.write('first', write);
   assert.deepEqual([reports, write.mock.callCount()], [[1], 1]);
 });
 
