@@ -55,13 +55,13 @@ export {
   STATEMENT_OFFSET,
 } from './input/cursor.ts';
 export { ABSENT_PART_HINT, Guards, ON_WARNING, type WarningListener } from './input/guards.ts';
-export { REPORTS_WILDCARDS } from './input/literal-wildcards.ts';
 export { namesOf, OPTION_NAMES, type OptionNames } from './input/option-names.ts';
 export { type Refusal, refusalOf, refusedKey, refusedWrite, refusedWriteHint } from './input/refused-write.ts';
 export { REPLACED_KEYS_MAX } from './input/replaced-keys.ts';
 export { ancestryOf, checkOffsetInLineage, divergedAt, lineageFor } from './read/ancestry.ts';
 export { committedTransaction, transactionId } from './read/committed-transaction.ts';
 export { checkFork, isSameEntry, isScopedMark } from './read/history-mark.ts';
+export { checkCanMatch, isUnmatchable, LiteralNames, unmatchable } from './read/literal-names.ts';
 export { presentRights } from './read/present-rights.ts';
 export { RAW_TRANSACTIONS, type RawTransaction } from './read/raw-transaction.ts';
 export { readPosition } from './read/read-position.ts';

@@ -47,7 +47,6 @@ import { LedgerView } from './derive/view/view.ts';
 import { viewPlanOf } from './derive/view/view-plan.ts';
 import { checkOptionalText, checkOptions, checkTransactionRecord, NO_OPTIONS } from './input/arguments.ts';
 import { checkNoAsOf } from './input/as-of.ts';
-import { checkFilterWildcards } from './input/literal-wildcards.ts';
 import type { CallName } from './input/option-names.ts';
 import { partitionOf } from './input/route.ts';
 import { checkOffset, checkPartition } from './input/transaction-input.ts';
@@ -55,8 +54,10 @@ import { ANCESTRY } from './read/ancestry.ts';
 import { clusterTime, endOfLog } from './read/end-of-log.ts';
 import { KeyCalls } from './read/key-calls.ts';
 import { KeyResolver } from './read/key-resolver.ts';
+import { LiteralNames } from './read/literal-names.ts';
 import { checkTime, offsetAt } from './read/offset-at.ts';
 import { openTail } from './read/open-tail.ts';
+import { presentRights } from './read/present-rights.ts';
 import { readWithin } from './read/read-within.ts';
 import { makeReceipt } from './read/receipt.ts';
 import { checkUnscoped, onlyTransactionOf, positionIfHidden } from './read/scoped-transaction.ts';
@@ -90,6 +91,7 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
   /** Aborted at the start of `close`, before a graceful shutdown waits for the calls in flight. */
   readonly #closing = new AbortController();
   readonly #gracefulClose = new GracefulClose();
+  readonly #names: LiteralNames = new LiteralNames(this);
   #isClosed = false;
 
   private constructor(context: ClientContext) {
@@ -182,7 +184,8 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
    */
   accounts(options: AccountsOptions = {}): Accounts<Types> {
     this.#checkOpen();
-    return new LedgerAccounts(this.#context, this.#submits, accountsPartition(options, this.partitions), this.#accountReaders);
+    const shared = { submits: this.#submits, readers: this.#accountReaders, names: this.#names };
+    return new LedgerAccounts(this.#context, accountsPartition(options, this.partitions), shared);
   }
 
   /**
@@ -252,7 +255,6 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
     this.#checkOpen();
     this.#context.guards.checkOptions('view', options);
     const plan = viewPlanOf(options as ViewOptions<Db>, this.partitions);
-    checkFilterWildcards(this.#context.guards, plan);
     const view = new LedgerView(plan, this, this.#context);
     this.#gracefulClose.add(LedgerView.workerOf(view));
     return view;
@@ -378,6 +380,8 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
     return openTail(this.#context, this.#context.guards.checkOptions('tail', options), {
       committedOffset: (partition, signal) => this.committedOffset({ partition, signal }),
       offsetAt: (time, readOptions) => this.offsetAt(time, readOptions),
+      rights: (partition, signal) => presentRights(this, { partition, signal }),
+      names: this.#names,
     });
   }
 

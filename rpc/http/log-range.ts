@@ -1,7 +1,7 @@
 // Resolves the start of a log read against the committed log, so that a page knows where it ends, and a stream fails
 // with an ordinary problem before it has begun.
 import { type CallOptions, type Ledgerline, LedgerlineError, type TailOptions } from '@ledgerline/client';
-import { checkFork, divergedAt, isSameEntry, lineageFor, parseCursor, TailOverload } from '@ledgerline/client/internal';
+import { checkCanMatch, checkFork, divergedAt, isSameEntry, lineageFor, parseCursor, TailOverload } from '@ledgerline/client/internal';
 import { shown } from './fields.ts';
 import { Problem } from './problem.ts';
 
@@ -84,6 +84,7 @@ export async function placeBefore(
 ): Promise<string | undefined> {
   const { start, first } = range;
   if (isScoped) return scopedPlaceBefore(ledger, range, filter, options);
+  await checkCanMatch(ledger, { ...filter, partition: start.partition, signal: options.signal });
   return start.after ?? placeAt(ledger, first - 1, { ...options, partition: start.partition });
 }
 

@@ -134,7 +134,8 @@ function fieldTests(on: On): void {
     for (const filter of [{ tags: { order: '1' } }, { types: ['ledgerline.account.transfer'] }])
       assert.deepEqual(offsetsOf(await read(scoped, filter)), [paid.offset]);
     assert.deepEqual(await read(scoped, { lockPrefixes: ['a'] }), []);
-    for (const filter of [{ tags: { card: '2' } }, { callers: ['blind-payer'] }, { accountPrefixes: [rival] }, { headers: [0] }]) {
+    await assert.rejects(read(scoped, { callers: ['blind-payer'] }), { code: 'INVALID', message: /`readKeys`/ });
+    for (const filter of [{ tags: { card: '2' } }, { callers: ['blind', 'blind-payer'] }, { accountPrefixes: [rival] }, { headers: [0] }]) {
       assert.deepEqual(await read(scoped, filter), []);
       assert.ok(offsetsOf(await read(ledger, filter)).includes(paid.offset));
     }
@@ -259,7 +260,13 @@ function consumerTests(on: On): void {
     await pay(shop);
     await pay(rival);
     const store = memoryStore();
-    for (const client of [scoped, ledger, scoped]) {
+    for (const [at, client] of [scoped, ledger, scoped].entries()) {
+      if (at === 2) {
+        // The grant hides fields that the previous role has delivered.
+        const { consumer } = recording(client, { store, accounts: [shop] });
+        const { offset = assert.fail() } = await failureOf(consumer.ended);
+        await consumer.moveTo({ partition: 1, offset });
+      }
       let isLive = false;
       await using one = recording(client, { store, from: 'now', accounts: [shop], onState: ({ kind }) => (isLive ||= kind === 'live') });
       await until(() => isLive);
@@ -409,7 +416,7 @@ function changedGrantTests(on: On): void {
 }
 
 function viewTests(on: On): void {
-  on('a wider grant does not replay what a view has passed, and `rebuild` does', async (ledger, { url }) => {
+  on('a wider grant rebuilds a view with what it has passed', async (ledger, { url }) => {
     await using world = await setUp(ledger, url, 'wider');
     const { scoped, shop, rival, grant, pay } = world;
     const [own, passed] = [await pay(shop), await pay(rival)];
@@ -417,13 +424,11 @@ function viewTests(on: On): void {
     assert.deepEqual(await one.offsets(), [own.offset]);
     await grant({ read: [shop, rival] });
     const later = await pay(rival);
-    assert.deepEqual(await one.offsets(), offsetsOf([own, later]));
-    await one.view.rebuild();
     assert.deepEqual(await one.offsets(), offsetsOf([own, passed, later]));
     assert.equal((await one.view.status()).lag, 0);
   });
 
-  on('a view is rebuilt if its `callers` or `accountPrefixes` change, and not if only its role does', async (ledger, { url }) => {
+  on('a view is rebuilt if its `callers` or `accountPrefixes` change, or if its role shows other fields', async (ledger, { url }) => {
     await using world = await setUp(ledger, url, 'rebuilt');
     const { scoped, shop, rival, grant, pay, refund } = world;
     // The two callers have different names, so the prefix must select the same for both.
@@ -434,9 +439,10 @@ function viewTests(on: On): void {
     const steps = [
       [ledger, { callers: ['rebuilt'] }, [own], 1],
       [ledger, { accountPrefixes: [shop] }, [paid, own], 2],
-      [scoped, { accountPrefixes: [shop, shop] }, [paid, own], 2],
-      [ledger, { accountPrefixes: [shop] }, [paid, own], 2],
-      [ledger, { accountPrefixes: ['rebuilt/shops:'] }, [paid, other, own], 3],
+      [scoped, { accountPrefixes: [shop] }, [paid, own], 3],
+      [scoped, { accountPrefixes: [shop, shop] }, [paid, own], 3],
+      [ledger, { accountPrefixes: [shop] }, [paid, own], 4],
+      [ledger, { accountPrefixes: ['rebuilt/shops:'] }, [paid, other, own], 5],
     ] as const;
     for (const [client, filter, expected, expectedBuilds] of steps) {
       await using one = payments(client, { store, ...filter, clear: () => void builds++ });

@@ -27,15 +27,16 @@ import type {
   AccountTransferResult,
   AccountTransferStatus,
 } from '../api/api-accounts.ts';
-import { invalid } from '../api/errors.ts';
+import { invalid, LedgerlineError } from '../api/errors.ts';
 import { type ClientContext, checkDeadline } from '../cluster/call-scope.ts';
 import { checkAnnotations } from '../input/annotations.ts';
 import { checkOptions, checkRecord, NO_OPTIONS, shown } from '../input/arguments.ts';
 import { ACCOUNT_OPERATIONS, ANNOTATIONS } from '../input/copy-input.ts';
 import { isKeyHandle } from '../input/keys.ts';
-import { checkGrantWildcards } from '../input/literal-wildcards.ts';
+import { wildcardsInGrant } from '../input/literal-wildcards.ts';
 import { routed } from '../input/route.ts';
 import { checkCommitBefore, checkPartition, checkType } from '../input/transaction-input.ts';
+import type { LiteralNames } from '../read/literal-names.ts';
 import { checkFields, openOperations, singleOperation, transferOperations } from '../submit/account-input.ts';
 import { type CommitStatus, statusOf } from '../submit/receipts.ts';
 import { OrderedSubmit } from '../submit/submit-in-order.ts';
@@ -67,6 +68,8 @@ const TRANSFER_OPTION_FIELDS = [...OPTION_FIELDS, 'receipts'];
 const WRITE_FIELDS = ['key', 'type', 'data', 'payload', 'tags', 'commitBefore', 'replaces', ...OPTION_FIELDS];
 const POSTING_FIELDS = [...WRITE_FIELDS, 'effectiveAt'];
 const NO_DATA = new Uint8Array(0);
+const WILDCARD_HINT =
+  'correct the grant, and keep its key. KEY_REUSED then means that an earlier attempt has set the mistaken grant: replace it under a new key';
 
 const TRANSFER: Write<AccountTransferInput> = {
   name: 'transfer',
@@ -87,6 +90,13 @@ const WRITES = byOperation(({ defaultType, posts }, kind): Write<object> => {
 /** By partition. All handles of a client use the same reader, so that their reads can share requests. */
 export type AccountReaders = Map<number, AccountReader>;
 
+/** What all handles of a client share. */
+interface SharedParts {
+  readonly submits: Submits;
+  readonly readers: AccountReaders;
+  readonly names: LiteralNames;
+}
+
 export class LedgerAccounts implements AccountReads {
   readonly partition: number;
   readonly get: AccountReads['get'];
@@ -102,11 +112,13 @@ export class LedgerAccounts implements AccountReads {
   readonly grants: AccountReads['grants'];
   readonly #context: ClientContext;
   readonly #submits: Submits;
+  readonly #names: LiteralNames;
 
-  constructor(context: ClientContext, submits: Submits, partition: number, readers: AccountReaders) {
+  constructor(context: ClientContext, partition: number, { submits, readers, names }: SharedParts) {
     this.partition = partition;
     this.#context = context;
     this.#submits = submits;
+    this.#names = names;
     const reader = readers.get(partition) ?? new AccountReader(context, partition);
     readers.set(partition, reader);
     this.get = reader.get.bind(reader) as AccountReads['get'];
@@ -187,7 +199,19 @@ export class LedgerAccounts implements AccountReads {
     return this.#write(WRITES.closePeriod, input, options);
   }
 
-  grant(input: AccountGrantInput & WriteFields, options?: CallOptions): Promise<AccountReceipt> {
+  async grant(input: AccountGrantInput & WriteFields, options: CallOptions = NO_OPTIONS): Promise<AccountReceipt> {
+    try {
+      // Only a valid grant can be searched for wildcards.
+      this.#keyedTransaction(WRITES.grant, input);
+      const { partition } = this;
+      const wildcards = wildcardsInGrant(input);
+      // Any other grant is queued without a wait, so that it keeps its place among the caller's writes.
+      const problem =
+        wildcards.length === 0 ? undefined : await this.#names.findProblem(wildcards, { ...callOptions(input, options), partition });
+      if (problem !== undefined) throw new LedgerlineError('INVALID', problem, { hint: WILDCARD_HINT });
+    } catch (error) {
+      throw this.#unsent(error, input);
+    }
     return this.#write(WRITES.grant, input, options);
   }
 
@@ -237,7 +261,6 @@ export class LedgerAccounts implements AccountReads {
   #keyedTransaction<Operation extends object>(write: Write<Operation>, input: Operation & WriteFields): TransactionInput | RetryInput {
     const operations = write.operations(checkRecord(input, write.name), this.partition);
     checkKey(input.key, write.name);
-    if (write === WRITES.grant) checkGrantWildcards(this.#context.guards, input as Partial<AccountGrantInput>);
     return this.#transaction(write, input, operations);
   }
 

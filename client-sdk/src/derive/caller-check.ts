@@ -6,7 +6,6 @@ import { isOutOfScope, LedgerlineError } from '../api/errors.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { GrowingTimeout } from '../cluster/growing-timeout.ts';
 import { Timer } from '../cluster/timer.ts';
-import type { Guards } from '../input/guards.ts';
 import type { LedgerReader } from '../read/ledger-reader.ts';
 import { presentRights } from '../read/present-rights.ts';
 import { compareRights, isSameRights, type ReadRights, type RightsChange } from '../read/read-rights.ts';
@@ -25,7 +24,6 @@ type Refusal = 'other-caller' | 'lost-rights';
 export interface CallerCheckOptions {
   readonly ledger: Pick<LedgerReader, 'tail' | 'committedOffset'>;
   readonly caller: Cluster['caller'];
-  readonly guards: Guards;
   readonly label: string;
   readonly filter: CallerRecord['filter'];
   /** Whole transactions go to a third party, so another name must not widen them. */
@@ -80,24 +78,21 @@ export class CallerCheck {
   }
 
   /**
-   * Rejects with FORBIDDEN if the records belong to another caller. Returns whether anything was read with rights that
-   * deliver other data than this caller's. With `mayBeStale`, an earlier query can replace the cluster.
+   * Rejects with FORBIDDEN if the records belong to another caller. Returns whether the recorded rights deliver other
+   * data than this caller's. With `mayBeStale`, an earlier query can replace the cluster.
    */
-  async admit(records: CallerRecords | undefined, { mayBeStale = false, warns = true } = {}): Promise<boolean> {
+  async admit(records: CallerRecords | undefined, { mayBeStale = false } = {}): Promise<boolean> {
     let isChanged = false;
     for (const [partition, stored] of records ?? []) {
       const rights = this.readsLike(stored) ? undefined : await this.#cachedRights(partition, stored, mayBeStale);
-      const change = rights === undefined ? undefined : this.#compare(stored, rights, partition);
-      if (change === undefined && stored.changedAt === undefined) continue;
-      isChanged = true;
-      if (warns) this.#warn(partition, stored.changedAt, change);
+      if (rights !== undefined && this.changeSince(stored, rights, partition) !== undefined) isChanged = true;
     }
     return isChanged;
   }
 
   /** The rights for a new lease holder to record, because an idle log yields no page. `undefined` if unknown. */
   async rightsAtStart(partition: number, stored: CallerRecord | undefined): Promise<ReadRights | undefined> {
-    if (stored !== undefined && stored.changedAt === undefined && this.#isOwn(stored)) return stored;
+    if (stored !== undefined && this.#isOwn(stored)) return stored;
     return this.#presentRights(partition).catch((error: unknown) => {
       // The first page is checked in any case, and the tail reports an outage.
       if (LedgerlineError.is(error) && error.retryable) return undefined;
@@ -109,26 +104,23 @@ export class CallerCheck {
   nextRecord(stored: CallerRecord | undefined, { partition, offset, rights }: RightsAt): CallerRecord {
     const { filter } = this.#options;
     if (stored === undefined) return { ...onlyRights(rights), filter };
-    const change = this.#compare(stored, rights, partition);
-    const changedAt = stored.changedAt ?? (change === undefined ? undefined : offset);
-    if (changedAt !== undefined) this.#warn(partition, change === undefined ? changedAt : offset, change);
-    const lost = [stored.lost, stored].find((earlier) => earlier !== undefined && isLoss(compareRights(earlier, rights, filter)));
-    return { ...onlyRights(rights), filter, changedAt, lost: lost && onlyRights(lost) };
+    const changedAt = this.changeSince(stored, rights, partition) === undefined ? undefined : offset;
+    return { ...onlyRights(rights), filter, changedAt: stored.changedAt ?? changedAt };
   }
 
-  /** At level 2, throws FORBIDDEN if the record shows lost rights. */
-  checkNoLoss(record: CallerRecord, { partition, offset }: RightsAt): CallerRecord {
-    const { guards, label, filter, acceptHint } = this.#options;
-    if (record.lost === undefined || guards.level < 2) return record;
-    const { summary } = compareRights(record.lost, record, filter);
-    throw refusal('lost-rights', `${label} stopped before offset ${offset} of partition ${partition}: its caller has ${summary}`, {
+  /** Throws FORBIDDEN if these rights hide anything that the recorded ones deliver, or are another caller's. */
+  checkNoLoss(stored: CallerRecord | undefined, { partition, offset, rights }: RightsAt): void {
+    const { label, acceptHint } = this.#options;
+    const change = stored && this.changeSince(stored, rights, partition);
+    if (change === undefined || !isLoss(change)) return;
+    throw refusal('lost-rights', `${label} stopped before offset ${offset} of partition ${partition}: its caller has ${change.summary}`, {
       offset,
       hint: `restore the grant and start it again. To continue without what is now hidden, first ${acceptHint(partition, offset)}`,
     });
   }
 
-  /** `undefined` if the filter delivers the same with both. Throws FORBIDDEN. */
-  #compare(stored: CallerRecord, rights: ReadRights, partition: number): RightsChange | undefined {
+  /** `undefined` if the filter delivers the same with both. Throws FORBIDDEN if the record is another caller's. */
+  changeSince(stored: CallerRecord, rights: ReadRights, partition: number): RightsChange | undefined {
     const { filter, forwardsBodies = false } = this.#options;
     const change = compareRights(stored, rights, filter);
     // Two tenants can have different filters, and each would advance the checkpoint past the other's transactions.
@@ -146,14 +138,6 @@ export class CallerCheck {
     return refusal('other-caller', message, {
       hint: `give each caller its own name or database. To transfer it instead, stop the other caller's instances, and ${acceptHint(partition, undefined)}`,
     });
-  }
-
-  #warn(partition: number, offset: number | undefined, change: RightsChange | undefined): void {
-    const { guards, label, acceptHint } = this.#options;
-    const subject = `${label}: the grant or role of its caller has changed in partition ${partition}${offset === undefined ? '' : ` at offset ${offset}`}`;
-    const details = change === undefined || change.isRenamed ? '' : ` (${change.summary})`;
-    const message = `${subject}${details}, which affects what it receives. To accept the change, ${acceptHint(partition, undefined)}`;
-    guards.warn('LEDGERLINE_RIGHTS_CHANGED', subject, message);
   }
 
   async #cachedRights(partition: number, stored: ReadRights, mayBeStale: boolean): Promise<ReadRights | undefined> {

@@ -13,8 +13,6 @@ export interface CallerRecord extends ReadRights {
   readonly filter: Conditions & { readonly declined?: boolean | undefined };
   /** The first offset that was read after a change of rights, which no move or rebuild has accepted yet. */
   readonly changedAt?: number | undefined;
-  /** The rights before a loss, until they return. */
-  readonly lost?: ReadRights | undefined;
 }
 
 /** By partition. */

@@ -1,47 +1,66 @@
-// Reports a `*` that was probably meant as a wildcard, where a filter or a grant compares it literally and so matches
-// nothing. The values have been validated.
+// Finds a `*` that looks like a wildcard where a filter or a grant compares it literally. A name may contain one, so
+// such a value is refused only if nothing has that name: read/literal-names.ts checks that. The values are validated.
 import type { AccountGrantInput } from '../api/api-account-inputs.gen.ts';
 import type { TailFilter } from '../api/api-tail.ts';
 import { shown } from './arguments.ts';
-import type { Guards } from './guards.ts';
 
-export const FILTER_WARNING = 'LEDGERLINE_FILTER_CANNOT_MATCH';
-/** An internal field of a grant, for a caller that prints its own warnings. */
-export const REPORTS_WILDCARDS = Symbol.for('ledgerline.reportsWildcards');
-
-/** A `*` as a whole segment, as in `users:*:cash`. That of a masked number, as in `card:****4242`, is not one. */
-const INNER_WILDCARD = /(?:^|[:./_-])\*[:./_-]/;
+/** One or two `*` that end a segment, as in `users:*:cash`. Those of a mask, as in `card:****4242`, do not count. */
+const WILDCARD = /(?<!\*)\*{1,2}(?:$|[:./_-])/;
 const PREFIX_ADVICE = 'pass only the prefix before it';
 const LIST_ADVICE = 'list the exact values';
+const PATTERN_ADVICE = 'only a single `*` at the end of a pattern is one';
 
-export function checkFilterWildcards(guards: Guards, filter: TailFilter): void {
-  const check = (name: string, values: readonly unknown[] | undefined, advice: string): void =>
-    report(guards, FILTER_WARNING, { name, found: values?.find(hasWildcard), advice });
-  check('accounts', filter.accounts, 'filter by an account prefix instead, without the `*`');
-  for (const name of ['accountPrefixes', 'lockPrefixes'] as const) check(name, filter[name], PREFIX_ADVICE);
-  for (const name of ['types', 'callers'] as const) check(name, filter[name], LIST_ADVICE);
-  check('tags', Object.entries(filter.tags ?? {}).flat(), 'pass the exact name and value');
+/** A value that is probably a mistake. */
+export interface DoubtfulValue {
+  /** The message of its refusal. */
+  readonly problem: string;
+  /** One condition. The value is valid if an account or a transaction meets it. `undefined` if it is never valid. */
+  readonly condition: TailFilter | undefined;
 }
 
-export function checkGrantWildcards(guards: Guards, grant: Partial<AccountGrantInput>): void {
-  if (REPORTS_WILDCARDS in grant) return;
-  const check = (name: string, found: unknown, advice: string): void =>
-    report(guards, 'LEDGERLINE_GRANT_CANNOT_MATCH', { name, found, advice });
-  check('keyPrefix', [grant.keyPrefix].find(hasWildcard), PREFIX_ADVICE);
-  for (const name of ['readKeys', 'reverseKeys'] as const) check(name, grant[name]?.find(hasWildcard), PREFIX_ADVICE);
-  check('readTags', grant.readTags?.find(hasWildcard), LIST_ADVICE);
-  for (const right of ['debit', 'credit', 'read', 'manage', 'force'] as const) {
-    const found = grant[right]?.find((pattern) => INNER_WILDCARD.test(pattern) || pattern.endsWith('**'));
-    check(right, found, 'only a single `*` at the end of a pattern is one');
-  }
+export function wildcardsInFilter(filter: TailFilter): readonly DoubtfulValue[] {
+  const inList = (name: 'accounts' | 'accountPrefixes' | 'lockPrefixes' | 'types' | 'callers', advice: string): DoubtfulValue[] =>
+    [...(filter[name] ?? [])].filter(hasWildcard).map((value) => doubtful({ name, value, advice }, { [name]: [value] }));
+  const tags = Object.entries(filter.tags ?? {}).flatMap(([tag, text]) => {
+    const value = text === undefined ? undefined : [tag, text].find(hasWildcard);
+    return value === undefined ? [] : doubtful({ name: 'tags', value, advice: 'pass the exact name and value' }, { tags: { [tag]: text } });
+  });
+  return [
+    ...inList('accounts', 'filter by an account prefix instead, without the `*`'),
+    ...inList('accountPrefixes', PREFIX_ADVICE),
+    ...inList('lockPrefixes', PREFIX_ADVICE),
+    ...inList('types', LIST_ADVICE),
+    ...inList('callers', LIST_ADVICE),
+    ...tags,
+  ];
+}
+
+export function wildcardsInGrant(grant: Partial<AccountGrantInput>): readonly DoubtfulValue[] {
+  const inList = (name: string, values: readonly (string | undefined)[] | undefined, advice: string): DoubtfulValue[] =>
+    (values ?? []).filter(hasWildcard).map((value) => doubtful({ name, value, advice }, undefined));
+  const patterns = (['debit', 'credit', 'read', 'manage', 'force'] as const).flatMap((name) =>
+    (grant[name] ?? []).flatMap((value) => {
+      const prefix = value.endsWith('*') ? value.slice(0, -1) : undefined;
+      const condition = prefix === undefined ? { accounts: [value] } : { accountPrefixes: [prefix] };
+      return hasWildcard(prefix ?? value) ? doubtful({ name, value, advice: PATTERN_ADVICE }, condition) : [];
+    }),
+  );
+  return [
+    ...inList('keyPrefix', [grant.keyPrefix], PREFIX_ADVICE),
+    ...inList('readKeys', grant.readKeys, PREFIX_ADVICE),
+    ...inList('reverseKeys', grant.reverseKeys, PREFIX_ADVICE),
+    ...inList('readTags', grant.readTags, LIST_ADVICE),
+    ...patterns,
+  ];
 }
 
 function hasWildcard(value: unknown): boolean {
-  return typeof value === 'string' && (value.endsWith('*') || INNER_WILDCARD.test(value));
+  return typeof value === 'string' && WILDCARD.test(value);
 }
 
-function report(guards: Guards, code: string, { name, found, advice }: { name: string; found: unknown; advice: string }): void {
-  if (found === undefined) return;
-  const subject = `${name}: the \`*\` in ${shown(found)} is not a wildcard`;
-  guards.reportAtLevel2(code, subject, `${subject}: ${advice}`);
+function doubtful(
+  { name, value, advice }: { readonly name: string; readonly value: unknown; readonly advice: string },
+  condition: TailFilter | undefined,
+): DoubtfulValue {
+  return { problem: `${name}: the \`*\` in ${shown(value)} is not a wildcard: ${advice}`, condition };
 }

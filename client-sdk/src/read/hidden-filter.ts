@@ -1,30 +1,33 @@
-// Reports a filter that tests a field which the caller's grant hides. Such a tail would skip every payment.
+// Refuses a filter that tests a field which the caller's grant hides. Such a tail would skip every payment.
 import type { TailFilter } from '../api/api-tail.ts';
-import type { Guards } from '../input/guards.ts';
-import { FILTER_WARNING } from '../input/literal-wildcards.ts';
+import { LedgerlineError } from '../api/errors.ts';
+import type { DoubtfulValue } from '../input/literal-wildcards.ts';
+import { unmatchable } from './literal-names.ts';
 import { hiddenCondition, type ReadGrant, type ReadRights } from './read-rights.ts';
 
 /**
- * Returns the listener for the rights of one tail. At level 2, it throws INVALID for the first rights. Later ones only
- * cause a warning, because views and consumers handle a change of rights at its position in the log.
+ * Returns the listener for the rights of one tail. It throws INVALID for the first rights, and FORBIDDEN if the grant
+ * changes later. No batch that those rights have selected is delivered.
  */
-export function hiddenFilterGuard(guards: Guards, filter: TailFilter, partition: number): (rights: ReadRights) => void {
+export function hiddenFilterGuard(filter: TailFilter, partition: number): (rights: ReadRights) => void {
   let reports = 0;
   return ({ name, grant }) => {
     reports++;
-    if (grant === undefined) return;
-    const owner = `the grant of '${name}' in partition ${partition}`;
-    const problem = problemOf(grant, filter);
-    if (problem !== undefined) {
-      const message = `the filter can never match, because ${owner} ${problem}`;
-      if (reports === 1) guards.reportAtLevel2(FILTER_WARNING, message, message);
-      else guards.warn(FILTER_WARNING, message, message);
-    } else if (grant.readKeys.length === 0 && filter.callers?.includes(name) === false) {
-      // This is not refused, because another caller may share the key prefix.
-      const message = `\`callers\` matches only keys that begin with '${grant.keyPrefix}', because ${owner} hides all other callers`;
-      guards.warn(FILTER_WARNING, message, `${message}: add their key prefixes to \`readKeys\``);
-    }
+    const problem = grant && problemOf(grant, filter);
+    if (problem === undefined) return;
+    const message = `the filter can never match, because the grant of '${name}' in partition ${partition} ${problem}`;
+    if (reports === 1) throw unmatchable(message);
+    throw new LedgerlineError('FORBIDDEN', message, { denial: 'scope', hint: 'restore the grant, and start again' });
   };
+}
+
+/** Without `readKeys`, other `callers` match only if they share the key prefix. */
+export function hiddenCallers({ grant, name }: ReadRights, callers: readonly string[], partition: number): readonly DoubtfulValue[] {
+  if (grant === undefined || grant.keyPrefix === '' || grant.readKeys.length > 0) return [];
+  const reason = `the grant of '${name}' in partition ${partition} hides the caller of a key that does not begin with '${grant.keyPrefix}'`;
+  return [
+    { problem: `\`callers\` cannot match, because ${reason}: add the key prefixes of the senders to \`readKeys\``, condition: { callers } },
+  ];
 }
 
 function problemOf(grant: ReadGrant, filter: TailFilter): string | undefined {

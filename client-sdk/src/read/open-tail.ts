@@ -7,16 +7,17 @@ import { checkList, checkOptions, shown } from '../input/arguments.ts';
 import { checkNoAsOf } from '../input/as-of.ts';
 import { checkAfter, type ParsedCursor, parseCursor } from '../input/cursor.ts';
 import { checkFilter, checkSwitch } from '../input/filter-input.ts';
-import { checkFilterWildcards } from '../input/literal-wildcards.ts';
+import { wildcardsInFilter } from '../input/literal-wildcards.ts';
 import { checkOffset, checkPartition } from '../input/transaction-input.ts';
-import { hiddenFilterGuard } from './hidden-filter.ts';
+import { DeferredPages } from './deferred-pages.ts';
+import { hiddenCallers, hiddenFilterGuard } from './hidden-filter.ts';
 import type { HistoryMark } from './history-mark.ts';
+import { type LiteralNames, UNCHECKED_FILTER, unmatchable } from './literal-names.ts';
 import { LogPages, type PageSource } from './log-pages.ts';
 import { MergedPages } from './merged-pages.ts';
 import { checkTime } from './offset-at.ts';
-import { PagesSince } from './pages-since.ts';
 import { RAW_TRANSACTIONS } from './raw-transaction.ts';
-import { ON_RIGHTS } from './read-rights.ts';
+import { ON_RIGHTS, type ReadRights } from './read-rights.ts';
 import { Tail } from './tail.ts';
 import { TailReader } from './tail-reader.ts';
 
@@ -29,6 +30,8 @@ interface TailCalls {
   readonly committedOffset: (partition: number, signal: AbortSignal) => Promise<number>;
   /** See `Ledgerline.offsetAt`. */
   readonly offsetAt: (time: number, options: ReadOptions) => Promise<number>;
+  readonly rights: (partition: number, signal: AbortSignal) => Promise<ReadRights | undefined>;
+  readonly names: LiteralNames;
 }
 
 /** Throws INVALID or UNKNOWN_PARTITION. Nothing is sent until iteration starts. */
@@ -38,11 +41,8 @@ export function openTail(context: ClientContext, options: TailOptions, calls: Ta
   return new Tail(logPages(context, checkOptions(options), { ...calls, readers: 1 }));
 }
 
-function logPages(
-  context: ClientContext,
-  options: TailOptions,
-  { committedOffset, offsetAt, readers }: TailCalls & { readonly readers: number },
-): PageSource {
+function logPages(context: ClientContext, options: TailOptions, calls: TailCalls & { readonly readers: number }): PageSource {
+  const { committedOffset, offsetAt, readers } = calls;
   const { cluster } = context;
   const { after, since, node, signal: callerSignal } = options;
   if (after !== undefined && typeof after !== 'string') throw invalid(`after: expected a cursor, found ${shown(after)}`);
@@ -58,7 +58,8 @@ function logPages(
   if (to !== undefined) checkOffset(to, { min: 0, what: 'to' });
   if (options.onState !== undefined && typeof options.onState !== 'function') throw invalid('onState: expected a function');
   const filter = checkFilter(options);
-  checkFilterWildcards(context.guards, options);
+  const isChecked = filter !== undefined && !(UNCHECKED_FILTER in options);
+  const checkMeaning = isChecked ? meaningCheck(context, { ...options, partition }, calls) : undefined;
   const content = { filter, omitData: !data, assets: checkSwitch(options.assets, 'assets') };
   const tail = { to, node, signal: callerSignal, onState: options.onState?.bind(options) };
   const isRaw = Reflect.get(options, RAW_TRANSACTIONS) === true;
@@ -71,17 +72,37 @@ function logPages(
       readers: isRaw ? readers * RAW_BUFFER_DIVISOR : readers,
       ...content,
       tail,
-      onRights: Reflect.get(options, ON_RIGHTS) ?? (filter && hiddenFilterGuard(context.guards, options, partition)),
+      onRights: Reflect.get(options, ON_RIGHTS) ?? (isChecked ? hiddenFilterGuard(options, partition) : undefined),
       committedOffset: (signal) => committedOffset(partition, signal),
     });
     return new LogPages(reader, { cluster: cluster.id, partition, from: first, to, ...content, isRaw, payloads: context.payloads });
   };
-  if (time === undefined) return open(from, mark);
-  const find = (closing: AbortSignal): Promise<number> => {
+  if (time === undefined && checkMeaning === undefined) return open(from, mark);
+  const find = async (closing: AbortSignal): Promise<number> => {
     const signal = callerSignal === undefined ? closing : AbortSignal.any([closing, callerSignal]);
-    return offsetAt(time, { partition, node, signal });
+    await checkMeaning?.(signal);
+    return time === undefined ? from : offsetAt(time, { partition, node, signal });
   };
-  return new PagesSince({ find, open: (first) => open(first, undefined) });
+  return new DeferredPages({ find, open: (first) => open(first, mark) });
+}
+
+/** Returns a check that rejects with INVALID, if only the ledger can show that the filter is not a mistake. */
+function meaningCheck(
+  { cluster }: ClientContext,
+  filter: TailOptions & { readonly partition: number },
+  { names, rights }: TailCalls,
+): ((signal: AbortSignal) => Promise<void>) | undefined {
+  const { partition } = filter;
+  const wildcards = wildcardsInFilter(filter);
+  const { name, isScoped } = cluster.caller();
+  const others = isScoped && filter.callers?.includes(name) === false ? [...filter.callers] : undefined;
+  if (wildcards.length === 0 && others === undefined) return undefined;
+  return async (signal) => {
+    const present = others && (await rights(partition, signal));
+    const hidden = others && present ? hiddenCallers(present, others, partition) : [];
+    const problem = await names.findProblem([...wildcards, ...hidden], { partition, signal });
+    if (problem !== undefined) throw unmatchable(problem);
+  };
 }
 
 function mergedPages(context: ClientContext, options: TailOptions, calls: TailCalls): MergedPages {

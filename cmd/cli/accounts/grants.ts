@@ -2,7 +2,6 @@
 
 import { randomUUID } from 'node:crypto';
 import type { AccountGrant, SubmitReceipt } from '@ledgerline/client';
-import { REPORTS_WILDCARDS } from '@ledgerline/client/internal';
 import { COUNT_VALUE_MAX } from '#protocol';
 import { type GrantFields, RIGHTS } from '../../../consensus/vocabulary/accounts.ts';
 import { escapedLine } from '../../../rpc/formats/printable.ts';
@@ -71,7 +70,7 @@ export function runRevoke(args: ArgumentsOf<typeof REVOKE>, context: CommandCont
 function change(args: ArgumentsOf<typeof REVOKE>, context: CommandContext, grant: AccountGrant | undefined): Promise<ExitCode> {
   if (args.replaces !== undefined && args.key === undefined) throw usageError('--replaces needs --key', 'give the key of this attempt');
   const { name, type, data, replaces, key = `grants-${randomUUID()}` } = args;
-  const common = { key, replaces, type, data, ...parseAnyWrite(args, context), [REPORTS_WILDCARDS]: true };
+  const common = { key, replaces, type, data, ...parseAnyWrite(args, context) };
   // The command that retries an unknown outcome must have the same key.
   const { words } = context;
   const end = words.includes('--') ? words.indexOf('--') : words.length;
@@ -131,12 +130,11 @@ function report({ accounts, render }: AccountsContext, receipt: SubmitReceipt, {
 }
 
 function warningsAbout(grant: AccountGrant, grants: readonly AccountGrant[]): string[] {
-  const { name, keyPrefix, readKeys = [], reverseKeys = [], readTags = [] } = grant;
+  const { name, keyPrefix } = grant;
   const covers = (prefix: string, other: string): boolean => prefix !== '' && other.startsWith(prefix);
   const overlapping = grants.filter(
     (other) => other.name !== name && (covers(keyPrefix, other.keyPrefix) || covers(other.keyPrefix, keyPrefix)),
   );
-  const literal = new Set(RIGHTS.flatMap((right) => grant[right]).filter((pattern) => pattern.slice(0, -1).includes('*')));
   const replaced = grants.filter((other) => other.name === name && other.keyPrefix !== '' && !covers(keyPrefix, other.keyPrefix));
   return [
     ...replaced.map(
@@ -147,11 +145,6 @@ function warningsAbout(grant: AccountGrant, grants: readonly AccountGrant[]): st
       (other) =>
         `the key prefix '${keyPrefix}' overlaps '${other.keyPrefix}' of '${other.name}', so both callers can use, read and void the keys that match both`,
     ),
-    ...[...literal].map((pattern) => `in '${pattern}', only a * at the end is a wildcard`),
-    ...readTags.filter((tag) => tag.includes('*')).map((tag) => `in the tag name '${tag}', * is not a wildcard`),
-    ...[keyPrefix, ...readKeys, ...reverseKeys]
-      .filter((prefix) => prefix.includes('*'))
-      .map((prefix) => `in the key prefix '${prefix}', * is not a wildcard`),
   ];
 }
 

@@ -17,8 +17,6 @@ import { parsePartition, parseTags } from '../common/flags.ts';
 import { feedOptions, parseFeedListen } from '../feeds/feed-options.ts';
 import { type DeliveryArguments, withDelivery } from './with-delivery.ts';
 
-const EVENT_TYPE = /^transaction\.(?:committed|declined)$/;
-
 type Filter = 'type' | 'account' | 'accountPrefix' | 'tag' | 'caller' | 'partition';
 
 type RunArguments = DeliveryArguments & { readonly [Flag in Filter]?: readonly string[] | undefined } & {
@@ -39,7 +37,6 @@ export async function runDelivery({ kind, options, start }: DeliveryRun, args: R
   await runFeed({ name: prefixOf({ kind, name: args.name }), listen: parseFeedListen(args.listen), signal: context.signal }, (follow) =>
     withDelivery(kind, args, context, async (connected) => {
       const delivery = { ...connected, client: deliveryClient(await tailClient(connected.client)) };
-      checkTypes(args);
       await checkDefaultFile(delivery);
       await follow({
         ...feedOptions(connected.client, options.partitions?.[0]),
@@ -48,14 +45,6 @@ export async function runDelivery({ kind, options, start }: DeliveryRun, args: R
     }),
   );
   return EXIT.ok;
-}
-
-function checkTypes({ type = [] }: RunArguments): void {
-  const mistaken = type.find((one) => EVENT_TYPE.test(one));
-  if (mistaken === undefined) return;
-  const message = `--type ${mistaken} names a type of event, but --type selects by the type of the transaction, \`data.type\``;
-  const hint = 'omit it: commits are always sent, and --declined adds declines';
-  throw usageError(message, hint);
 }
 
 /** A second checkpoint would skip or repeat events. LEDGERLINE_DATABASE may have been exported only for a mirror. */

@@ -6,12 +6,16 @@ import {
   type ConsumerKind,
   type ConsumerSettings,
   callerRefusalOf,
+  checkCanMatch,
   checkOffsetInLineage,
   consumerSettingsOf,
   isOffsetOnly,
+  isUnmatchable,
+  LiteralNames,
   offsetOf,
   presentRights,
   readsAnyWithPrefix,
+  unmatchable,
 } from '@ledgerline/client/internal';
 import type { Logger } from 'pino';
 import { CommandError, usageError } from '../../shared/exit.ts';
@@ -25,6 +29,8 @@ import { rewindPrelude, type SendNotice } from './rewind-notices.ts';
 
 /** Turns off the warning about a slow handler, which may be waiting for `Retry-After`. It is the longest timer. */
 const SLOW_MS = 2 ** 31 - 1;
+const FILTER_HINT = 'correct the filters: only --account-prefix matches a prefix, and none takes `*`';
+const EVENT_TYPE = /^transaction\.(?:committed|declined)$/;
 
 export type DeliveryOptions = Omit<ConsumeOptions, 'store' | 'handle' | 'from'> & { readonly from: DeliveryStart };
 
@@ -82,16 +88,17 @@ export async function prepare(delivery: Delivery, options: DeliveryOptions, log:
         inherited.push(await inherit(client, { ...checkpoint, partition }, plan));
       const end = await client.ledger.committedOffset({ partition, signal: client.signal });
       // A filter that cannot match must be refused before it is stored, or its correction would be refused too.
-      client.ledger.tail({ partition, ...filter }).close();
+      await checkCanMatch(client.ledger, { partition, ...filter, signal: client.signal });
+      if (first.size === 0) await checkTypes(client, partition, types);
       await client.checkGrant({ partition, filter, end });
       unreadable = await unreadablePrefixes(client, partition, unreadable);
       const start = checkpoint === undefined ? options.from : 'beginning';
       first.set(partition, await firstCheckpoint(start, client, { partition, database: database.label }));
     } catch (error) {
-      throw explain(delivery, error, partition);
+      throw isUnmatchable(error) ? filterError(delivery, error, stored) : explain(delivery, error, partition);
     }
   }
-  // This is not refused at any level, because a prefix may select the counterparties of readable accounts.
+  // This is not refused, because a prefix may select the counterparties of readable accounts.
   for (const prefix of unreadable)
     log.warn(
       { event: `${kind.noun}-prefix-outside-grant`, prefix },
@@ -112,6 +119,31 @@ export async function prepare(delivery: Delivery, options: DeliveryOptions, log:
     if (fork !== undefined) log.warn(fields, 'a restore has lost the checkpoint, so delivery continues after the restored offset');
   }
   return selection;
+}
+
+/** Rejects with INVALID if a type is that of an event, unless a transaction has it too. */
+async function checkTypes({ ledger, signal }: DeliveryClient, partition: number, types: readonly string[] = []): Promise<void> {
+  const advice = 'Omit it: commits are always sent, and --declined adds declines';
+  const doubtful = types
+    .filter((type) => EVENT_TYPE.test(type))
+    .map((type) => ({
+      problem: `--type ${type} names a type of event, but --type selects by the type of the transaction, \`data.type\`. ${advice}`,
+      condition: { types: [type] },
+    }));
+  const problem = await new LiteralNames(ledger).findProblem(doubtful, { partition, signal });
+  if (problem !== undefined) throw unmatchable(problem);
+}
+
+/** A delivery that has run with such a filter has skipped events, and accepts another filter only after a `move`. */
+function filterError({ moveCommand }: Delivery, { message }: Error, stored: ReadonlyMap<number, StoredCheckpoint>): CommandError {
+  const [[partition, checkpoint] = []] = stored;
+  if (partition === undefined || checkpoint === undefined) return usageError(message, FILTER_HINT);
+  const unlock = moveCommand(partition, offsetOf(checkpoint.position) + 1);
+  const replays = [...stored.keys()].map((one) => `\`${moveCommand(one, 1)}\``).join(' and ');
+  return usageError(
+    message,
+    `${FILTER_HINT}. If it has run with these filters, stop all instances, and run \`${unlock}\` to accept new ones. To send the skipped events, and repeat any others, then run ${replays}`,
+  );
 }
 
 /** Rejects with OTHER_HISTORY if the connected cluster can neither continue the checkpoint nor rewind it. */
@@ -186,7 +218,7 @@ export function explain(delivery: Delivery, error: unknown, partition: number): 
   if (!LedgerlineError.is(error) || callerRefusalOf(error) !== undefined) return error;
   const { code, message, offset = 'OFFSET', restoredOffset, denial } = error;
   if (code === 'OTHER_HISTORY' && restoredOffset === undefined) return records.otherHistory(partition, message);
-  if (code === 'INVALID') return usageError(message, 'correct the filters: only --account-prefix matches a prefix, and none takes `*`');
+  if (code === 'INVALID') return usageError(message, FILTER_HINT);
   const stop = (hint: string): CommandError =>
     new CommandError(`${labelOf(delivery)} cannot continue in partition ${partition}: ${message}`, { code, hint, cause: error });
   if (restoredOffset !== undefined)

@@ -167,7 +167,7 @@ export class DeliveryRecords {
         // Each partition has its own grants, so a change is accepted separately in each.
         if (one !== partition) continue;
         if (unlocks || recorded?.name !== caller) await consumer.forgetCaller(one);
-        else await consumer.changeCaller(one, () => ({ ...recorded, changedAt: undefined, lost: undefined }));
+        else await consumer.changeCaller(one, () => ({ ...recorded, changedAt: undefined }));
       }
       await this.#setOrigin(records, partition, randomUUID());
       if (previous !== cluster) await recordDeparture(records, { prefix: prefixOf(this.#identity), partition }, previous);

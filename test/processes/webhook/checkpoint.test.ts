@@ -136,8 +136,8 @@ describe('a webhook on PostgreSQL', { skip: needs('PostgreSQL') }, () => {
     );
   });
 
-  test('warns of a filter that cannot match, and at level 2 refuses it before storing it', async (context) => {
-    const { run, spawn, status } = await webhook(context, 'unmatched');
+  test('refuses a filter that cannot match, before storing it', async (context) => {
+    const { run, status } = await webhook(context, 'unmatched');
     for (const filter of [
       '--type transaction.committed',
       '--type transaction.declined',
@@ -147,10 +147,6 @@ describe('a webhook on PostgreSQL', { skip: needs('PostgreSQL') }, () => {
     ])
       assert.ok((await run(`${filter}`).exits(2)).includes(filter.replace(/^\S+ /, '')), filter);
     assert.match((await status()).err, /NOT_FOUND/);
-    const warned = spawn('--type transaction.committed --account merchants:*');
-    await warned.logs(LIVE);
-    await warned.stop();
-    assert.equal(warned.err.match(/"level":"warn".*FILTER_CANNOT_MATCH/g)?.length, 2, warned.err);
   });
 
   test('refuses other filters, whatever their order, until the move of its hint', async (context) => {

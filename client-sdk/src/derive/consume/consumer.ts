@@ -12,15 +12,16 @@ import { within } from '../../cluster/within.ts';
 import { checkOptions, shown } from '../../input/arguments.ts';
 import { isOfCluster, parseCursor } from '../../input/cursor.ts';
 import { Guards } from '../../input/guards.ts';
-import { checkFilterWildcards } from '../../input/literal-wildcards.ts';
+import { wildcardsInFilter } from '../../input/literal-wildcards.ts';
 import { checkOffset, checkPartition } from '../../input/transaction-input.ts';
 import { checkOffsetInLineage } from '../../read/ancestry.ts';
 import { positionId, transactionId } from '../../read/committed-transaction.ts';
 import type { LedgerReader } from '../../read/ledger-reader.ts';
+import { checkCanMatch, isUnmatchable } from '../../read/literal-names.ts';
 import { readPosition } from '../../read/read-position.ts';
 import { checkStillVisible, idempotencyKeyOf, withTags } from '../../read/scoped-transaction.ts';
 import { CallerCheck, type RightsAt } from '../caller-check.ts';
-import { type CallerRecord, withRightsChanges } from '../caller-records.ts';
+import { withRightsChanges } from '../caller-records.ts';
 import { findOutage } from '../cluster-probe.ts';
 import { conditionsOf, STORE_HINT } from '../follow-options.ts';
 import type { LogWorker } from '../graceful-close.ts';
@@ -29,7 +30,6 @@ import { SDK_SPACE, withLease } from '../lease.ts';
 import { StallWatch } from '../stall-watch.ts';
 import { StateReporter } from '../state-reporter.ts';
 import { StoreTimeouts } from '../store-timeouts.ts';
-import { includesFilter } from '../view/stored-filter.ts';
 import type { BatchHandler } from './batch-queue.ts';
 import { CheckpointMoved } from './checkpoint-writer.ts';
 import { type ConsumerPlan, consumerPlanOf } from './consumer-plan.ts';
@@ -90,7 +90,6 @@ export class LogConsumer implements Consumer {
     { closing, cluster, guards = new Guards(), pause = pauseMs }: ConsumerContext,
   ) {
     const plan = consumerPlanOf(guards.checkOptions('consume', options), ledger.partitions);
-    checkFilterWildcards(guards, plan);
     const { label, slowMs, onState } = plan;
     this.#ledger = ledger;
     this.#plan = plan;
@@ -103,7 +102,7 @@ export class LogConsumer implements Consumer {
     this.#handler = handlerOf(plan, this.#stalls);
     this.#signal = AbortSignal.any([this.#closing.signal, closing]);
     this.#callers = new CallerCheck({
-      ...{ ledger, guards, label, forwardsBodies: plan.forwardsBodies, signal: this.#signal },
+      ...{ ledger, label, forwardsBodies: plan.forwardsBodies, signal: this.#signal },
       caller: () => cluster?.caller() ?? { name: '', isScoped: false },
       filter: { ...conditionsOf(plan), declined: plan.declined },
       acceptHint: plan.acceptHint ?? moveHint,
@@ -215,37 +214,35 @@ export class LogConsumer implements Consumer {
   }
 
   /** Rejects if a checkpoint belongs to another caller. Returns whether every partition has a recorded caller. */
-  async #admit({ isStandby = false } = {}): Promise<boolean> {
+  async #admit(): Promise<boolean> {
     const { partitions } = this.#plan;
     const all = [...(await this.#records.callers())];
     const followed = all.filter(([partition]) => partitions.includes(partition));
     // Callers without a common partition would still share the lease and the dead letters.
     for (const [partition, stored] of followed.length > 0 ? followed : all) {
-      await this.#callers
-        .admit(new Map([[partition, stored]]), { warns: isStandby })
-        .catch((error: unknown) => Promise.reject(this.#withHint(error, partition)));
-      if (isStandby) this.#warnOfFilter(stored);
+      await this.#callers.admit(new Map([[partition, stored]])).catch((error: unknown) => Promise.reject(this.#withHint(error, partition)));
     }
     return followed.length === partitions.length;
   }
 
   /** Returns false after a transient failure. Each partition is checked again before it is read. */
-  #maybeAdmit(options: { readonly isStandby: boolean }): Promise<boolean> {
-    return this.#admit(options).catch((error: unknown) =>
-      this.#signal.aborted || this.#isTransient(error) ? false : Promise.reject(error),
-    );
-  }
-
-  /** Only a warning at every level, because a rolling deploy of a new filter is safe until that filter selects more. */
-  #warnOfFilter({ filter }: CallerRecord): void {
-    const { label, declined } = this.#plan;
-    if (includesFilter(filter, this.#plan) && (filter.declined === true || !declined)) return;
-    const message = `${label}: the lease holder has another filter, and skips transactions that this instance selects. Update all instances, or use another name`;
-    this.#guards.warn('LEDGERLINE_OTHER_FILTER', message, message);
+  #maybeAdmit(): Promise<boolean> {
+    return this.#admit().catch((error: unknown) => (this.#signal.aborted || this.#isTransient(error) ? false : Promise.reject(error)));
   }
 
   #recordRights(at: RightsAt): Promise<void> {
-    return this.#records.changeCaller(at.partition, (stored) => this.#callers.checkNoLoss(this.#callers.nextRecord(stored, at), at));
+    return this.#records.changeCaller(at.partition, (stored) => {
+      this.#callers.checkNoLoss(stored, at);
+      return this.#callers.nextRecord(stored, at);
+    });
+  }
+
+  /** An instance with a mistaken filter must fail at once, and not when it takes over. */
+  async #checkWildcards(): Promise<void> {
+    const [partition = 1] = this.#plan.partitions;
+    await checkCanMatch(this.#ledger, { ...conditionsOf(this.#plan), partition, signal: this.#signal }).catch((error: unknown) =>
+      this.#signal.aborted ? undefined : Promise.reject(this.#withHint(error, partition)),
+    );
   }
 
   #isTransient(error: unknown): boolean {
@@ -257,13 +254,14 @@ export class LogConsumer implements Consumer {
     let isAdmitted = false;
     const onWait = async (): Promise<void> => {
       // An instance of another caller must never appear to be a healthy standby.
-      if (!isAdmitted) isAdmitted = await this.#maybeAdmit({ isStandby: true });
+      if (!isAdmitted) isAdmitted = await this.#maybeAdmit();
       this.#reporter.report({ kind: 'waiting' });
     };
     const probe = async () => (cluster === undefined || this.#reporter.last?.kind === 'live' ? undefined : findOutage(cluster, partitions));
     const onRetry = (cause: unknown): void => void this.#reporter.report({ kind: 'retrying', cause });
     const lease = { store, name: this.#records.leaseName, takeoverMs, onWait, onRetry, findOutage: probe, timeouts: this.#timeouts };
     try {
+      if (wildcardsInFilter(this.#plan).length > 0) await this.#checkWildcards();
       await withLease(lease, (signal) => this.#consumeAll(signal), this.#signal);
     } catch (error) {
       // Closing the client closes its consumers.
@@ -276,7 +274,7 @@ export class LogConsumer implements Consumer {
   /** Consumes all partitions until the signal is aborted. If one stops, the others finish their running handlers. */
   async #consumeAll(signal: AbortSignal): Promise<void> {
     // A caller that one partition refuses must not start in another.
-    await this.#maybeAdmit({ isStandby: false });
+    await this.#maybeAdmit();
     const failing = new AbortController();
     const either = AbortSignal.any([signal, failing.signal]);
     // Every partition listens to it.
@@ -392,6 +390,10 @@ export class LogConsumer implements Consumer {
 
   #withHint(error: unknown, partition: number): unknown {
     if (this.#plan.explain !== undefined) return this.#plan.explain(error, partition);
+    if (isUnmatchable(error)) {
+      const hint = `correct the filter or the grant. If the consumer has run with them, it has skipped transactions: ${moveHint(partition, 1)} to deliver the log again`;
+      return new LedgerlineError('INVALID', `${this.#plan.label}: ${error.message}`, { hint, cause: error });
+    }
     if (!LedgerlineError.is(error) || (error.code !== 'COMPACTED' && error.code !== 'OTHER_HISTORY')) return error;
     const { code, offset, restoredOffset, snapshot, message } = error;
     const move = `then \`consumer.moveTo({ partition: ${partition}, offset })\`, and start the consumer again`;

@@ -4,14 +4,13 @@
 import type { CommittedTransaction } from '../../api/api.ts';
 import type { FollowState } from '../../api/api-derive.ts';
 import type { Records, WriteOptions, WriteScope } from '../../api/api-store.ts';
-import { isOutOfScope, LedgerlineError } from '../../api/errors.ts';
+import { invalid, isOutOfScope, LedgerlineError } from '../../api/errors.ts';
 import { foreignSpaceError, isForeignSpace } from '../../api/foreign-space.ts';
 import { IsolationError } from '../../api/isolation-error.ts';
 import { StoppedError } from '../../api/stopped-error.ts';
 import { backoffMs, sleep } from '../../cluster/backoff.ts';
 import { Timer } from '../../cluster/timer.ts';
 import { parseCursor } from '../../input/cursor.ts';
-import type { Guards } from '../../input/guards.ts';
 import { checkOffsetInLineage } from '../../read/ancestry.ts';
 import type { LedgerReader } from '../../read/ledger-reader.ts';
 import { isSameRights, type ReadRights } from '../../read/read-rights.ts';
@@ -67,7 +66,6 @@ export interface BuildOptions<Db> {
   readonly plan: ViewPlan<Db>;
   readonly ledger: LedgerReader;
   readonly callers: CallerCheck;
-  readonly guards: Guards;
   readonly space: string;
   /** The build may belong to another caller, and `rebuild()` is replacing it. */
   readonly isTransferred: boolean;
@@ -202,18 +200,17 @@ export class Build<Db> {
     this.#options.onProgress();
   }
 
-  /** Rejects if the build belongs to another caller, and at level 2 if its rows were read with other rights. */
+  /** Rejects if the build belongs to another caller, or if its rows were read with other rights. */
   async #recordRights(partition: number, rights: ReadRights | undefined): Promise<void> {
-    const { callers, guards } = this.#options;
+    const { callers } = this.#options;
     const recorded = this.#rights.get(partition);
     if (rights === undefined || (recorded !== undefined && isSameRights(recorded, rights))) return;
     const offset = (this.#progress === undefined ? 0 : offsetIn(this.#progress, partition)) + 1;
     await this.#writeRecords(async (records) => {
       await changeCaller(records, callerKey(partition), (stored) => {
-        const next = callers.nextRecord(stored, { partition, offset, rights });
         // Nothing is stored, so the build can continue if the rebuild fails and the earlier rights return.
-        if (next.changedAt !== undefined && guards.level >= 2) throw new BuildLost();
-        return next;
+        if (stored !== undefined && callers.changeSince(stored, rights, partition) !== undefined) throw new BuildLost();
+        return callers.nextRecord(stored, { partition, offset, rights });
       });
     });
     this.#rights.set(partition, rights);
@@ -252,7 +249,7 @@ export class Build<Db> {
     if (progress === undefined || progress.kind === 'log') return;
     if ((plan.accounts ?? plan.accountPrefixes ?? plan.tags) !== undefined) {
       const message = `${label} follows accounts, which \`applyState\` cannot load, so it lacks the compacted legs of partition ${partition}. Archive the log, and remove \`applyState\``;
-      this.#options.guards.reportAtLevel2('LEDGERLINE_STATE_WITHOUT_ACCOUNTS', message, message);
+      throw invalid(message);
     }
     for await (const { changes, next, offset, size } of stateSteps(ledger, partition, progress, {
       signal,

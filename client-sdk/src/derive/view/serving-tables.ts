@@ -2,7 +2,6 @@
 // types. Waiting and retrying are left to view.ts.
 import type { Records } from '../../api/api-store.ts';
 import { startPlainTimer, within } from '../../cluster/within.ts';
-import type { Guards } from '../../input/guards.ts';
 import type { LedgerReader } from '../../read/ledger-reader.ts';
 import type { CallerCheck } from '../caller-check.ts';
 import { type CallerRecords, listCallers } from '../caller-records.ts';
@@ -37,7 +36,6 @@ export interface ServingTablesOptions<Db> {
   readonly ledger: LedgerReader;
   readonly builds: Builds<Db>;
   readonly callers: CallerCheck;
-  readonly guards: Guards;
   /** Aborted when the view closes. */
   readonly signal: AbortSignal;
 }
@@ -83,9 +81,9 @@ export class ServingTables<Db> {
 
   /** Whether a read must wait for a build with the present rights. Rejects if the rows belong to another caller. */
   async hasOtherRights(recorded: CallerRecords | undefined, wanted: RequiredOffsets): Promise<boolean> {
-    const { callers, guards } = this.#options;
+    const { callers } = this.#options;
     const mayBeStale = wanted.size === 0;
-    return (await callers.admit(recorded, { mayBeStale })) && guards.level >= 2 && !mayBeStale;
+    return (await callers.admit(recorded, { mayBeStale })) && !mayBeStale;
   }
 
   /** A transaction of the reader's types that the build may have skipped. */

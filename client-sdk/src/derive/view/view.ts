@@ -45,7 +45,7 @@ const BUILDING_HINT = 'the build continues: `view.status()` shows its progress. 
 const TYPES_HINT = 'finish the deployment: once an instance with these `types` holds the lease, it rebuilds the view';
 const OTHER_RIGHTS: Shortfall = {
   message: 'cannot be read yet: its tables were built with other read rights',
-  hint: "try again: once an instance with this caller's rights and `strict: 2` or higher holds the lease, it rebuilds the view. Otherwise call `view.rebuild()`",
+  hint: "try again: once an instance with this caller's rights holds the lease, it rebuilds the view. Otherwise call `view.rebuild()`",
   needsBuild: true,
 };
 
@@ -71,18 +71,18 @@ export class LedgerView<Db> implements View<Db>, HasRows {
     const { signal } = this.#closing;
     const builds = new Builds(plan);
     const reporter = new StateReporter(label, plan.onState);
-    const { guards, cluster } = context;
+    const { cluster } = context;
     const callers = new CallerCheck({
-      ...{ ledger, guards, label, signal, filter: conditionsOf(plan) },
+      ...{ ledger, label, signal, filter: conditionsOf(plan) },
       caller: () => cluster.caller(),
-      acceptHint: () => 'call `view.rebuild()`. From strict level 2 on, a changed grant starts the rebuild automatically',
+      acceptHint: () => 'call `view.rebuild()`',
     });
     this.#callers = callers;
     this.#plan = plan;
     this.#ledger = ledger;
     this.#context = context;
     this.#builds = builds;
-    this.#tables = new ServingTables({ plan, ledger, builds, callers, guards, signal });
+    this.#tables = new ServingTables({ plan, ledger, builds, callers, signal });
     this.#reporter = reporter;
     this.#stalls = new StallWatch({ label, slowMs, onStall: (stall) => reporter.setStall(stall) });
     this.#worker = new ViewWorker({

@@ -33,7 +33,7 @@ const POLL_MS = 1_000;
 export interface WorkerOptions<Db> {
   readonly plan: ViewPlan<Db>;
   readonly ledger: LedgerReader;
-  readonly context: Pick<ClientContext, 'cluster' | 'guards'>;
+  readonly context: Pick<ClientContext, 'cluster'>;
   readonly callers: CallerCheck;
   readonly builds: Builds<Db>;
   /** Notified when the tables have changed. */
@@ -209,7 +209,7 @@ export class ViewWorker<Db> {
     record: ViewRecord,
     how: { readonly isServing: boolean; readonly reportsState: boolean; readonly signal: AbortSignal },
   ): RunningBuild<Db> {
-    const { plan, ledger, builds, progress, callers, context } = this.#options;
+    const { plan, ledger, builds, progress, callers } = this.#options;
     const onState = (state: FollowState): void => {
       if (how.reportsState) this.#report(state);
       if (state.kind === 'retrying') this.#timeouts.note(state.cause);
@@ -218,7 +218,7 @@ export class ViewWorker<Db> {
     const isTransferred = isServing && this.#isTransferred(record);
     const space = builds.spaceOf(number);
     const build = new Build({
-      ...{ plan, ledger, callers, guards: context.guards, space, isServing, isTransferred, onState },
+      ...{ plan, ledger, callers, space, isServing, isTransferred, onState },
       compactedPartitions: this.#compactedPartitions,
       checkTables: (scope) => this.#isolation.checkTables(scope, { replacesAnother: !isServing && !isFirstBuild(record, number) }),
       onLateStatement: (error) => this.#isolation.discard(space, error, this.#closing),

@@ -6,7 +6,7 @@ import { CONSUMER_KIND } from '@ledgerline/client/internal';
 import { type MemoryTable, memoryStore } from '@ledgerline/client/memory';
 import { memoryLedger } from '@ledgerline/client/testing';
 import { needs } from '../../../support/prerequisites.ts';
-import { releasedVersion } from '../../../support/released.ts';
+import { LAST_RELEASE, releasedVersion } from '../../../support/released.ts';
 import { failureOf } from '../../../support/sdk-world.ts';
 import { until } from '../../../support/until.ts';
 import { collectWarnings } from '../../../support/warnings.ts';
@@ -26,8 +26,8 @@ async function setUp() {
   for (const name of ['ann', 'bob']) await grant(name, { read: [name] });
   await pay('ann', 900n);
   await pay('bob', 7n);
-  const as = async (name: string, strict: 1 | 2 = 1, role: 'scoped' | 'reader' | 'admin' = 'scoped') => {
-    const client = await Ledgerline.connect(testing.url, { strict, onBehalfOf: { name, role }, defaultDeadlineMs: 60_000 });
+  const as = async (name: string, role: 'scoped' | 'reader' | 'admin' = 'scoped') => {
+    const client = await Ledgerline.connect(testing.url, { onBehalfOf: { name, role }, defaultDeadlineMs: 60_000 });
     clients.push(client);
     return client;
   };
@@ -151,7 +151,7 @@ test('a caller that skips a transaction keeps its checkpoint', async () => {
 
 test('a caller is refused if it cannot read what the recorded filter selects', async () => {
   await using world = await setUp();
-  await world.consume(await world.as('ann', 1, 'reader'), { accounts: ['ann'] }).drain();
+  await world.consume(await world.as('ann', 'reader'), { accounts: ['ann'] }).drain();
   await assert.rejects(world.consume(await world.as('bob'), { accounts: ['bob'] }).ended, REFUSED);
 });
 
@@ -174,7 +174,7 @@ for (const [first, second] of [
     await using world = await setUp();
     const { as, view, consume, grant, pay, store } = world;
     await grant('änne', { read: ['ann'] });
-    const [before, after] = [await as('ann', 2, first), await as('änne', 2, second)];
+    const [before, after] = [await as('ann', first), await as('änne', second)];
     const old = view(before);
     const rows = await old.rows();
     const next = view(after);
@@ -189,31 +189,50 @@ for (const [first, second] of [
   });
 }
 
-test('below level 2, a changed grant warns once, and shows in the status until it is accepted', async (t) => {
-  const warnings = collectWarnings(t);
+test('a consumer continues with a wider grant, which shows in its status until it is moved', async () => {
   await using world = await setUp();
+  const consumer = world.consume(await world.as('ann'));
+  const changedAt = async () => (await consumer.status()).partitions[0]?.rightsChangedAt;
+  await consumer.reaches('live');
+  const { offset } = await world.grant('ann', { read: ['ann', 'bob'] });
+  await world.pay('bob', 1n);
+  await until(() => consumer.amounts.includes(1n));
+  assert.equal(await changedAt(), offset);
+  await consumer.close();
+  await consumer.moveTo({ partition: 1, offset });
+  assert.equal(await changedAt(), undefined);
+});
+
+test('a change of the grant that the last release has passed stays in the status, and only the next one counts', {
+  skip: needs('the release history'),
+}, async (t) => {
+  collectWarnings(t);
+  await using world = await setUp();
+  const released = await releasedVersion(LAST_RELEASE);
+  const old = await released.Ledgerline.connect(world.testing.url, { onBehalfOf: { name: 'ann', role: 'scoped' } });
+  const [oldView, oldConsumer] = [world.view(old), world.consume(old)];
+  await Promise.all([oldView.rows(), oldConsumer.reaches('live')]);
+  const { offset } = await world.grant('ann', { read: ['bob'] });
+  await world.pay('bob', 1n);
+  await Promise.all([oldView.rows(), until(() => oldConsumer.amounts.includes(1n))]);
+  await Promise.all([oldView.close(), oldConsumer.close()]);
+  await old.close();
+
   const ann = await world.as('ann');
   const [view, consumer] = [world.view(ann), world.consume(ann)];
   const changes = () => Promise.all([view, consumer].map(async (one) => (await one.status()).partitions[0]?.rightsChangedAt));
-  await Promise.all([view.rows(), consumer.reaches('live')]);
-  const { offset } = await world.grant('ann', { read: ['bob'] });
-  await world.pay('bob', 1n);
-  await until(() => consumer.amounts.includes(1n));
-  assert.deepEqual([await view.rows(), await changes()], [{ ann: 900n, bob: 1n }, [offset, offset]]);
-  assert.deepEqual(
-    warnings.map((text) => text.includes("lost `read` on 'ann', gained `read` on 'bob'")),
-    [true, true],
-  );
-  await consumer.close();
-  await assert.rejects(world.consume(await world.as('ann', 2)).ended, { message: /lost `read` on 'ann'/ });
-  await Promise.all([view.rebuild(), consumer.moveTo({ partition: 1, offset })]);
-  assert.deepEqual([await view.rows(), await changes()], [{ bob: 8n }, [undefined, undefined]]);
+  await world.pay('bob', 2n);
+  await until(() => consumer.amounts.length > 0);
+  assert.deepEqual([await view.rows(), consumer.amounts, await changes()], [{ ann: 900n, bob: 3n }, [2n], [offset, offset]]);
+  await world.grant('ann', { read: ['ann'] });
+  await assert.rejects(consumer.ended, { message: /lost `read` on 'bob'/ });
+  assert.deepEqual([await view.rows(), await changes()], [{ ann: 900n }, [undefined, offset]]);
 });
 
-test('at level 2, a view is rebuilt after each change of its grant or role, and reads wait for that', async (t) => {
+test('a view is rebuilt after each change of its grant or role, and reads wait for that', async (t) => {
   collectWarnings(t);
   await using world = await setUp();
-  const ann = await world.as('ann', 2);
+  const ann = await world.as('ann');
   const [holder, reader] = [world.view(ann), world.view(ann)];
   await holder.rows();
   await world.grant('ann', { read: ['ann', 'bob'] });
@@ -221,16 +240,16 @@ test('at level 2, a view is rebuilt after each change of its grant or role, and 
   await world.grant('ann', { read: ['bob'] });
   assert.deepEqual(await holder.rows(), { bob: 7n });
   await Promise.all([reader.close(), holder.close()]);
-  assert.deepEqual(await world.view(await world.as('ann', 2, 'reader')).rows(), { ann: 900n, bob: 7n });
+  assert.deepEqual(await world.view(await world.as('ann', 'reader')).rows(), { ann: 900n, bob: 7n });
 });
 
-test('at level 2, a consumer stops before it reads with fewer rights, until they return or it is moved', async (t) => {
+test('a consumer stops before it reads with fewer rights, until they return or it is moved', async (t) => {
   collectWarnings(t);
   await using world = await setUp();
   const { consume, grant, pay } = world;
   const wide = { read: ['ann', 'bob'], keyPrefix: 'ann:' };
   await grant('ann', wide);
-  const ann = await world.as('ann', 2);
+  const ann = await world.as('ann');
   const first = consume(ann);
   await first.reaches('live');
   await grant('ann', { ...wide, holdsMax: 1, debit: ['ann'] });
@@ -247,16 +266,6 @@ test('at level 2, a consumer stops before it reads with fewer rights, until they
   const { hint } = await failureOf(consume(ann).ended);
   await first.moveTo({ partition: 1, offset: Number(/offset: (\d+)/.exec(hint)?.[1]) });
   assert.deepEqual(await consume(ann).drain(), [3n]);
-});
-
-test('an instance warns if the lease holder of its consumer has a narrower filter', async (t) => {
-  const warnings = collectWarnings(t);
-  await using world = await setUp();
-  const { ledger } = world.testing;
-  await world.consume(ledger, { accounts: ['ann'] }).reaches('live');
-  world.consume(ledger);
-  await until(() => warnings.length > 0);
-  assert.match(warnings.join(), /skips transactions that this instance selects/);
 });
 
 test('the record of a caller has a fixed format, and a later version is refused', async () => {
@@ -278,7 +287,7 @@ test('checkpoints of 0.4.0 adopt their first caller, whose record 0.4.0 then ign
   const released = await releasedVersion('2f08052');
   await using old = await released.Ledgerline.connect(testing.url, { onBehalfOf: { name: 'ann', role: 'scoped' } });
   await consume(old).drain();
-  for (const [at, client] of [old, await as('ann', 2), old].entries()) {
+  for (const [at, client] of [old, await as('ann'), old].entries()) {
     await pay('ann', 1n);
     await using one = view(client);
     assert.deepEqual([await one.rows(), await consume(client).drain()], [{ ann: 901n + BigInt(at) }, [1n]]);

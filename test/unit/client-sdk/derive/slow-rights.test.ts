@@ -3,7 +3,6 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { sleep } from '#client-sdk/dist/src/cluster/backoff.js';
 import { CallerCheck } from '#client-sdk/dist/src/derive/caller-check.js';
-import { Guards } from '#client-sdk/dist/src/input/guards.js';
 import { useMockTime } from '../../../support/mock-time.ts';
 
 test('a query for the rights that takes four seconds succeeds at its second attempt', async (t) => {
@@ -17,7 +16,7 @@ test('a query for the rights that takes four seconds succeeds at its second atte
   const check = new CallerCheck({
     ledger: { committedOffset, tail: () => assert.fail('the log is empty') },
     caller: () => ({ name: 'new', isScoped: true }),
-    ...{ guards: new Guards(), label: 'the view', filter: {}, acceptHint: () => '', signal: open },
+    ...{ label: 'the view', filter: {}, acceptHint: () => '', signal: open },
   });
   const attempt = async (): Promise<string> => {
     const outcome = check.admit(new Map([[1, { name: 'old', filter: {} }]])).then(

@@ -7,7 +7,6 @@ import { type MemoryTable, memoryStore } from '@ledgerline/client/memory';
 import { FakeCluster } from '../../../support/fake-server.ts';
 import { eachWithCluster, type SdkWorld } from '../../../support/sdk-world.ts';
 import { until } from '../../../support/until.ts';
-import { collectWarnings } from '../../../support/warnings.ts';
 
 type Table = MemoryTable<string>;
 
@@ -351,17 +350,11 @@ describe('a view', () => {
     await assert.rejects(view.read(rowsOf), { code: 'COMPACTED', offset: 4 });
   });
 
-  test('of accounts warns if it starts from the state, and stops at level 2', async (t) => {
-    const warnings = collectWarnings(t);
+  test('of accounts does not start from the state', async () => {
     for (const key of ['a', 'b', 'c', 'd']) await put(key, '1');
     compactTo(4);
-    const options = { accounts: ['shop'], applyState() {} };
-    await using strict = await Ledgerline.connect(world.cluster.url, { strict: 2 });
-    const stopped = strict.view({ ...BALANCES, ...options, store: memoryStore<string>(), onState() {} });
-    await assert.rejects(stopped.read(rowsOf), { code: 'INVALID', message: /compacted legs/ });
-    await using view = open(memoryStore<string>(), options);
-    await view.read(rowsOf);
-    assert.match(warnings.join(), /compacted legs/);
+    await using view = open(memoryStore<string>(), { accounts: ['shop'], applyState() {}, onState() {} });
+    await assert.rejects(view.read(rowsOf), { code: 'INVALID', message: /compacted legs/ });
   });
 
   test('is rebuilt from the state when the log is compacted past its checkpoint', async () => {

@@ -5,6 +5,7 @@ import { type AccountTransaction, type CommittedTransaction, Ledgerline, Ledgerl
 import { compareRights, type ReadRights, rightsOf } from '@ledgerline/client/internal';
 import { memoryStore } from '@ledgerline/client/memory';
 import type { MemoryLedger } from '@ledgerline/client/testing';
+import { UNCHECKED_FILTER } from '#client-sdk/dist/src/read/literal-names.js';
 import { Random } from '../../../../cmd/shared/random.ts';
 import { memoryLedger } from '../../../../cmd/testkit/memory-ledger.ts';
 import { listOf } from '../../../support/account-history.ts';
@@ -93,8 +94,7 @@ for (let seed = 1; seed <= runsOf(4); seed++) {
   });
 }
 
-test('what a filter loses between two random grants is reported by their comparison', async (t) => {
-  collectWarnings(t);
+test('what a filter loses between two random grants is reported by their comparison', async () => {
   const random = new Random(1);
   const some = (list: readonly string[]) => list.filter(() => random.chance(0.4));
   await using testing = await memoryLedger({ seed: 1, startTime: 1e12 });
@@ -115,7 +115,8 @@ test('what a filter loses between two random grants is reported by their compari
     for (let round = 0; round < 8; round++) {
       const fields = { read: [...accounts, ...some(['shops:*', 'bank'])], readTags: some(['order']), readKeys: some(['pay:']) };
       await testing.ledger.accounts().grant({ key: `${at}-${round}`, name: 'café', keyPrefix: random.pick(['', 'shop:']), ...fields });
-      const pages = await listOf((round === 0 ? testing.ledger : scoped).tail({ to, ...filter }).pages());
+      const options = { to, ...filter, [UNCHECKED_FILTER]: true };
+      const pages = await listOf((round === 0 ? testing.ledger : scoped).tail(options).pages());
       const delivered = new Map(pages.flatMap((page) => page.transactions).map((one) => [one.offset, commonFields(one)]));
       reads.push({ rights: pages.map(rightsOf)[0] ?? assert.fail(), delivered });
     }

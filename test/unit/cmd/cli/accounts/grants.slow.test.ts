@@ -39,10 +39,6 @@ test('an overlapping key prefix, an inner asterisk and an unknown name are warni
     );
   await out('grants revoke other');
   assert.equal((await run('grants set second --partition 1 --key-prefix cards:')).err, '');
-  assert.match(
-    (await run('grants set third --partition 1 --key-prefix o: --read a:*:eur --read b:*')).err,
-    /^warning: in 'a:\*:eur', only .*\n$/,
-  );
   const { code, err } = await run('grants revoke card --partition 2');
   assert.equal(code, 0);
   assert.match(err, /partition 2 has no grant 'card', so nothing was revoked: see `ledgerline grants list --partition 2`/);
@@ -126,10 +122,13 @@ test('tags, key prefixes to read and a limit on holds are set, listed, checked a
   await out((await lines('cards --read a')).at(-1)?.replace('to add what is missing: ledgerline ', '').replaceAll("'", '') ?? '');
   assert.deepEqual((await json('grants list'))[0], { ...CARDS, read: ['a'], readTags: ['order'], holdsMax: 0 });
   assert.match(
-    (await run('grants set cards --partition 1 --read-key pay:*')).err,
-    /^warning: 'cards' loses its keys and holds that begin with 'card:': .*\nwarning: in the key prefix 'pay:\*', \* is not a wildcard\n$/,
+    (await run('grants set cards --partition 1 --read-key pay:')).err,
+    /^warning: 'cards' loses its keys and holds that begin with 'card:': .*\n$/,
   );
-  assert.match((await run('grants set cards --partition 1 --key-prefix x:* --read-tag *')).err, /tag name '\*'.*\n.*key prefix 'x:\*'/);
+  for (const flags of ['--key-prefix x:*', '--read-tag *', '--read-key pay:*', '--read a:*:b']) {
+    const { code, err } = await run(`grants set cards --partition 1 ${flags}`);
+    assert.deepEqual([code, /is not a wildcard.*\n.*correct the grant/.test(err)], [2, true], err);
+  }
 });
 
 test('an incomplete command or an oversized grant is a usage error, and writes nothing', async (context) => {
@@ -166,9 +165,8 @@ test('key prefixes to refund are set, listed, checked and kept', async (context)
       `to add what is missing: ledgerline grants set desk ${flags} --reverse-keys r:1`,
     ],
   );
-  const replaced = await run('grants set desk --partition 1 --key-prefix r: --reverse-keys pay:*');
+  const replaced = await run('grants set desk --partition 1 --key-prefix r: --reverse-keys pay:');
   assert.ok(replaced.out.endsWith(`replaced desk: ${flags}\n`));
-  assert.equal(replaced.err, "warning: in the key prefix 'pay:*', * is not a wildcard\n");
   await out('grants set viewer --read a');
   assert.match(
     (await run('grants check viewer --reverse-keys p')).out,

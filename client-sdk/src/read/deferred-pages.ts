@@ -1,23 +1,24 @@
-// The pages of a partition from a given time. The start offset is resolved when the first page is requested.
+// The pages of a tail that needs calls before it can start: to convert a time, or to check its filter. They are made
+// when the first page is requested.
 import type { TailPage } from '../api/api-tail.ts';
 import { LedgerlineError } from '../api/errors.ts';
 import { backoffMs, sleep } from '../cluster/backoff.ts';
 import type { PageSource } from './log-pages.ts';
 
-export interface Since {
+export interface DeferredStart {
   /** Resolves the start offset. Rejects with LedgerlineError. */
   readonly find: (signal: AbortSignal) => Promise<number>;
   readonly open: (from: number) => PageSource;
 }
 
-export class PagesSince implements PageSource {
-  readonly #since: Since;
+export class DeferredPages implements PageSource {
+  readonly #start: DeferredStart;
   readonly #closing = new AbortController();
   #pages: PageSource | undefined;
   #isCancelled = false;
 
-  constructor(since: Since) {
-    this.#since = since;
+  constructor(start: DeferredStart) {
+    this.#start = start;
   }
 
   get isComplete(): boolean {
@@ -32,7 +33,7 @@ export class PagesSince implements PageSource {
     if (this.#pages === undefined) {
       const from = await this.#find();
       if (from === undefined) return undefined;
-      this.#pages = this.#since.open(from);
+      this.#pages = this.#start.open(from);
     }
     return this.#pages.next(transactionsMin);
   }
@@ -53,7 +54,7 @@ export class PagesSince implements PageSource {
     const { signal } = this.#closing;
     for (let failures = 1; !signal.aborted; failures++) {
       try {
-        const from = await this.#since.find(signal);
+        const from = await this.#start.find(signal);
         return signal.aborted ? undefined : from;
       } catch (error) {
         if (signal.aborted) return undefined;
