@@ -18,6 +18,7 @@ export const FIXED_TESTS = [
   'processes/restore/restore-to',
   'processes/storage/damage',
   'processes/storage/state',
+  'processes/upgrade/stored-requests',
   'processes/upgrade/upgrade-last-release',
   'unit/cmd/restore/table',
 ];

@@ -32,6 +32,7 @@ import { REFUND_BUGS } from './refund-bugs.ts';
 import { REGRESSION_BUGS } from './regression-bugs.ts';
 import { REPLACES_BUGS } from './replaces-bugs.ts';
 import { REPLAY_NODE_BUGS } from './replay-node-bugs.ts';
+import { RETRY_BUGS } from './retry-bugs.ts';
 import { SCOPED_READ_BUGS } from './scoped-read-bugs.ts';
 import { SCOPED_TAIL_BUGS } from './scoped-tail-bugs.ts';
 import { SDK_BUGS } from './sdk-bugs.ts';
@@ -79,6 +80,7 @@ export const BANK: readonly PlantedBug[] = [
   PUBLISHER_BUGS,
   BROKER_LINK_BUGS,
   TABLE_BUGS,
+  RETRY_BUGS,
 ].flatMap((bugs) => Object.entries<Bug>(bugs).map(([name, bug]) => ({ name, ...bug })));
 
 /** Adds these traits to the needs of each bug. */

@@ -1,18 +1,16 @@
 // The part of a release fixture that needs a cluster: the data directories of two of its three nodes. Both have levels
 // in their key index. The late follower has installed a thin snapshot, and has fetched only a part of its gap.
 import assert from 'node:assert/strict';
-import { cp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { gunzipSync, gzipSync } from 'node:zlib';
 import type { Ledgerline } from '@ledgerline/client';
-import { checkPortsFree, DevCluster } from '../../cmd/testkit/dev-cluster.ts';
+import type { DevCluster } from '../../cmd/testkit/dev-cluster.ts';
 import { nodeDisk } from '../../log/disk/node-disk.ts';
 import { RunDirectory } from '../../log/keys/run-directory.ts';
 import { type Manifest, readManifest } from '../../log/keys/run-manifest.ts';
-import { copyToFixture } from './fixture-node.ts';
+import { packDirectory, prepareOnFixedPorts, unpackDirectory } from './fixture-cluster.ts';
 import { writeFormat5History } from './format-5-history.ts';
 import { runOptions } from './key-runs.ts';
-import { type CleanupScope, Cleanups, MAIN, READY_MS, ready, temporaryDirectory, until } from './processes.ts';
+import { type CleanupScope, MAIN, READY_MS, ready, until } from './processes.ts';
 import { type Release, releasedVersion, releasedWithEdits } from './released.ts';
 
 export const [COMPLETE, LATE] = ['n1', 'n3'];
@@ -28,23 +26,8 @@ const EDITS = [
   { file: 'log/keys/run-transfer.ts', find: 'if (firstPage === undefined', replace: '$& || gap.first.some(Boolean)' },
 ];
 
-async function prepareCluster(scope: CleanupScope, program: string): Promise<DevCluster> {
-  const cleanups = new Cleanups();
-  scope.after(() => cleanups.run());
-  const arePortsFree = () =>
-    checkPortsFree(LAYOUT.basePort, LAYOUT.nodes).then(
-      () => true,
-      () => false,
-    );
-  await until(`the ports from ${LAYOUT.basePort} on are free`, arePortsFree, READY_MS);
-  const cluster = await DevCluster.prepare({
-    ...LAYOUT,
-    directory: await temporaryDirectory(cleanups),
-    storage: STORAGE,
-    program: () => program,
-  });
-  cleanups.after(() => cluster.stop('SIGKILL'));
-  return cluster;
+function prepareCluster(scope: CleanupScope, program: string): Promise<DevCluster> {
+  return prepareOnFixedPorts(scope, { ...LAYOUT, storage: STORAGE, program: () => program });
 }
 
 export function keyManifestOf(cluster: DevCluster, id: string): Promise<Manifest> {
@@ -68,11 +51,6 @@ async function compact(ledger: Ledgerline): Promise<void> {
   });
 }
 
-async function pathsIn(directory: string, suffix: string): Promise<string[]> {
-  return (await readdir(directory, { recursive: true })).filter((name) => name.endsWith(suffix)).map((name) => join(directory, name));
-}
-
-/** The segments are stored compressed, because they consist mostly of filler. */
 export async function writeKeyGapFixture(scope: CleanupScope, commit: Release, fixture: string): Promise<void> {
   const cluster = await prepareCluster(scope, await releasedWithEdits(commit, 'key-gap', EDITS));
   for (const id of cluster.ids()) cluster.startNode(id);
@@ -88,11 +66,7 @@ export async function writeKeyGapFixture(scope: CleanupScope, commit: Release, f
   cluster.startNode(LATE);
   await until('a part of the gap is filled', async () => hasPartlyFilledGap(await keyManifestOf(cluster, LATE)));
   await cluster.stop();
-  for (const id of [COMPLETE, LATE]) await copyToFixture(cluster.dataDirectory(id), join(fixture, id));
-  for (const path of await pathsIn(fixture, '.segment')) {
-    await writeFile(`${path}.gz`, gzipSync(await readFile(path)));
-    await rm(path);
-  }
+  for (const id of [COMPLETE, LATE]) await packDirectory({ from: cluster.dataDirectory(id), to: join(fixture, id) });
 }
 
 /** Prepares a cluster of this build with the two data directories. Starts no node. */
@@ -100,15 +74,6 @@ export async function loadKeyGapFixture(scope: CleanupScope, fixture: string): P
   const cluster = await prepareCluster(scope, MAIN);
   for (const id of [COMPLETE, LATE]) await unpackDirectory({ from: join(fixture, id), to: cluster.dataDirectory(id) });
   return cluster;
-}
-
-/** Copies one data directory of the fixture. */
-export async function unpackDirectory({ from, to }: { readonly from: string; readonly to: string }): Promise<void> {
-  await cp(from, to, { recursive: true });
-  for (const path of await pathsIn(to, '.gz')) {
-    await writeFile(path.replace(/\.gz$/, ''), gunzipSync(await readFile(path)));
-    await rm(path);
-  }
 }
 
 /** The leader recognizes every payment. */

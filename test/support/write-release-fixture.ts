@@ -2,7 +2,8 @@
 // directory, a backup, an archive with packs and stored balances, the messages of the client, and the databases of a
 // mirror and of webhooks, which stop halfway through the log. It adds a scoped view and consumer, a bootstrap record,
 // an archive with an accepted loss, a site with its bundle, the marks of a restore, two nodes during a key transfer, a
-// publisher's records, and a paused cluster. It needs PostgreSQL, NATS and LEDGERLINE_NEWER_NODE.
+// publisher's records, a paused cluster, a reconciliation, a preserved log, and three killed nodes with their requests.
+// It needs PostgreSQL, NATS and LEDGERLINE_NEWER_NODE.
 import assert from 'node:assert/strict';
 import { appendFile, mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import http2 from 'node:http2';
@@ -13,7 +14,10 @@ import { drainConsumer, scopedAs, updateView } from './fixture-checkpoints.ts';
 import { writeKeyGapFixture } from './fixture-key-gap.ts';
 import { copyToFixture } from './fixture-node.ts';
 import { writePausedFixture } from './fixture-paused.ts';
+import { writePreservedFixture } from './fixture-preserved.ts';
 import { publishThrough } from './fixture-publisher.ts';
+import { writeReconciledFixture } from './fixture-reconciled.ts';
+import { writeKilledFixture } from './fixture-requests.ts';
 import { ARCHIVE_KEY, type Deploy, FixtureSite } from './fixture-site.ts';
 import { commitMarker, deliverThrough, type RecordedDeliveries } from './fixture-webhooks.ts';
 import { checkFormat3History, writeFormat3History } from './format-3-history.ts';
@@ -191,6 +195,9 @@ try {
   await site.save(join(fixture, 'deploy'));
   await writeKeyGapFixture(cleanups, LAST_RELEASE, join(fixture, 'key-gap'));
   await writePausedFixture(cleanups, LAST_RELEASE, join(fixture, 'paused'));
+  await writeReconciledFixture(cleanups, LAST_RELEASE, join(fixture, 'reconciled'));
+  await writePreservedFixture(cleanups, LAST_RELEASE, join(fixture, 'preserved'));
+  await writeKilledFixture(cleanups, LAST_RELEASE);
 } finally {
   await cleanups.run();
 }

@@ -14,7 +14,7 @@ import { emptyBase } from '../../../../log/format/log-end.ts';
 import { ARCHIVE_SOURCE_FILE, readArchiveSource, writeArchiveRecord } from '../../../../log/identity/archive-source-file.ts';
 import { clusterIdOf } from '../../../../log/identity/genesis-file.ts';
 import { listOf } from '../../../support/account-history.ts';
-import { unpackDirectory } from '../../../support/fixture-key-gap.ts';
+import { unpackDirectory } from '../../../support/fixture-cluster.ts';
 import { literally } from '../../../support/literally.ts';
 import { assertSameEntries, baseAt } from '../../../support/log-fixture.ts';
 import { commandInProcess, temporaryDirectory } from '../../../support/processes.ts';
