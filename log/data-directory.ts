@@ -107,6 +107,8 @@ export interface DataDirectory {
   readonly restoredFrom: string | undefined;
   /** The restore has asked for a paused cluster. It stays set after the pause. */
   readonly isRestoredPaused?: boolean | undefined;
+  /** The restore was a drill. */
+  readonly isDrill?: boolean | undefined;
   /** The archive that this directory was restored from, which holds the history before its log. */
   readonly archiveSource: ArchiveSource | undefined;
   /** The archives of this cluster, newest first, as recorded when the directory was opened. */
@@ -138,7 +140,10 @@ export interface DataDirectory {
 export async function readDataDirectory(
   options: Pick<DataDirectoryOptions, 'disk' | 'path' | 'nodeId'>,
 ): Promise<
-  | Pick<DataDirectory, 'identity' | 'genesisText' | 'joined' | 'restoredFrom' | 'isRestoredPaused' | 'archiveSource' | 'ownArchives'>
+  | Pick<
+      DataDirectory,
+      'identity' | 'genesisText' | 'joined' | 'restoredFrom' | 'isRestoredPaused' | 'isDrill' | 'archiveSource' | 'ownArchives'
+    >
   | undefined
 > {
   const { disk, path } = options;
@@ -148,7 +153,12 @@ export async function readDataDirectory(
     if (backupOf !== undefined) throw directoryIsBackupError(path);
     if (restoredFrom?.isComplete === false) throw unfinishedRestore(path);
     if (!names.has(IDENTITY_FILE)) return undefined;
-    return { ...(await readMetadata(options, names)), restoredFrom: restoredFrom?.digest, isRestoredPaused: restoredFrom?.isPaused };
+    return {
+      ...(await readMetadata(options, names)),
+      restoredFrom: restoredFrom?.digest,
+      isRestoredPaused: restoredFrom?.isPaused,
+      isDrill: restoredFrom?.isDrill,
+    };
   } catch (error) {
     throw asLogError('cannot read the data directory', path, error);
   }
@@ -237,6 +247,7 @@ class OpenDataDirectory implements DataDirectory {
   readonly identity: Identity;
   readonly restoredFrom: string | undefined;
   readonly isRestoredPaused: boolean | undefined;
+  readonly isDrill: boolean | undefined;
   readonly archiveSource: ArchiveSource | undefined;
   readonly ownArchives: readonly RecordedArchive[];
   readonly #disk: Disk;
@@ -268,6 +279,7 @@ class OpenDataDirectory implements DataDirectory {
     this.identity = opened.identity;
     this.restoredFrom = opened.origin.restoredFrom?.digest;
     this.isRestoredPaused = opened.origin.restoredFrom?.isPaused;
+    this.isDrill = opened.origin.restoredFrom?.isDrill;
     this.#origin = opened.origin;
     this.#onRepaired = opened.onRepaired;
     this.#savedArchives = opened.ownArchives;
@@ -481,7 +493,7 @@ function wrongCluster(path: string): LogError {
 function directoryIsBackupError(path: string): LogError {
   return new LogError('WRONG_NODE', {
     what: 'this is the backup of a cluster, not the data directory of a node',
-    next: 'Restore it into a data directory: ledgerline restore DIR --config FILE.',
+    next: 'Restore it into a data directory: ledgerline restore DIR --config FILE, with --replace or --drill.',
     location: { file: `${path}/${BACKUP_OF_FILE}` },
   });
 }

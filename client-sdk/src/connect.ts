@@ -6,7 +6,7 @@ import { type ClientContext, checkDeadline, clientContext, withScope } from './c
 import { Cluster } from './cluster/cluster.ts';
 import { firstContact } from './cluster/first-contact.ts';
 import { proxyOptionsOf } from './cluster/on-behalf-of.ts';
-import { withReconcile } from './cluster/reconcile-option.ts';
+import { withDrill, withReconcile } from './cluster/restore-metadata.ts';
 import { TlsIdentity } from './cluster/tls.ts';
 import { parseTarget } from './cluster/url.ts';
 import { checkOptionalText, checkOptions, checkTracer } from './input/arguments.ts';
@@ -26,9 +26,10 @@ export async function connect(url: string, options: ConnectOptions<PayloadTypes>
   if (Buffer.byteLength(name) > NAME_BYTES_MAX) throw invalid(`the name has more than ${NAME_BYTES_MAX} bytes`);
   const payloads = new Payloads(options.types ?? {});
   const tracer = checkTracer(options.tracer);
-  const { addresses, onlyGivenAddresses } = parseTarget(url, options);
+  const target = parseTarget(url, options);
+  const { addresses, onlyGivenAddresses } = target;
   const defaultDeadlineMs = checkDeadline(options.defaultDeadlineMs ?? DEFAULT_DEADLINE_MS);
-  const clientOptions = withReconcile(proxyOptionsOf(options.onBehalfOf), options);
+  const clientOptions = withDrill(withReconcile(proxyOptionsOf(options.onBehalfOf), options), target);
   const forName = options.onBehalfOf?.name;
   const isForScoped = options.onBehalfOf?.role === 'scoped';
   const { deadlineMs, signal } = options;

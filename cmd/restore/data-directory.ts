@@ -12,7 +12,7 @@ import { TEMPORARY_SUFFIX } from '../../log/disk/small-file.ts';
 import { LogError, unless } from '../../log/format/errors.ts';
 import { withoutSystemFiles } from '../../log/format/system-files.ts';
 import { readArchiveSource } from '../../log/identity/archive-source-file.ts';
-import { RESTORED_FROM_FILE, readOrigin } from '../../log/identity/backup-markers-file.ts';
+import { RESTORED_FROM_FILE, type RestoredFrom, readOrigin } from '../../log/identity/backup-markers-file.ts';
 import { GENESIS_FILE } from '../../log/identity/genesis-file.ts';
 import { IDENTITY_FILE, loadIdentity } from '../../log/identity/identity-file.ts';
 import { findLockHolder } from '../../log/inspect/in-use.ts';
@@ -25,6 +25,7 @@ import { CommandError, EXIT } from '../shared/exit.ts';
 import { asCommandError } from '../shared/log-errors.ts';
 import { shellLine } from '../shared/shell.ts';
 import { withTemporaryDirectory } from '../shared/temporary-directory.ts';
+import type { RestoreRequest } from './request.ts';
 import { lockDirectory, lockedError } from './source/backup-open.ts';
 
 /** What the configuration of a restored node must match. */
@@ -34,22 +35,20 @@ interface SourceShape {
   readonly limits: ClusterLimits;
 }
 
+type Kind = Pick<RestoreRequest, 'isDrill'>;
+
 /** Throws unless the configured node can be restored from the source. */
 export function checkTarget(config: ServerConfig, source: SourceShape): void {
   checkSameLimits(source, { file: config.file, cluster: newClusterOf(config) });
 }
 
 /** Throws unless a restore of this history can lock the data directory, and start or continue in it. */
-export async function checkCanHold(
-  config: ServerConfig,
-  history: HistorySource,
-  { isPaused }: { readonly isPaused: boolean },
-): Promise<void> {
+export async function checkCanHold(config: ServerConfig, history: HistorySource, kind: Kind): Promise<void> {
   const { node } = config;
   await asCommandError(async () => {
     const { restoredFrom, isInUse, sourceCluster } = await earlierAttempt(node);
     if (isInUse) throw notEmpty(node.data, 'the data of a node');
-    if (restoredFrom !== undefined && !(isPaused && (await isRestoredPaused(config, history)))) {
+    if (restoredFrom !== undefined && !(await isRestored(config, history, kind))) {
       const isSameSource = restoredFrom.digest === historyDigest(history) || sourceCluster === history.cluster;
       if (restoredFrom.isComplete || !isSameSource) throw notEmpty(node.data, 'another restore');
     }
@@ -78,10 +77,15 @@ async function checkCanLock(data: string, partitions: number): Promise<void> {
   await withTemporaryDirectory(join(nearest, '.ledgerline-probe-'), probe, `mount the volume of ${data}, and let this user write to it`);
 }
 
-/** Whether the data directory has a complete, paused restore of this history, whose cluster has not bootstrapped. */
-export async function isRestoredPaused({ node }: ServerConfig, history: HistorySource): Promise<boolean> {
+/** Whether the data directory has a complete restore of this history and kind, whose cluster has not bootstrapped. */
+export async function isRestored({ node }: ServerConfig, history: HistorySource, { isDrill }: Kind): Promise<boolean> {
   const { restoredFrom, isInUse } = await earlierAttempt(node);
-  return !isInUse && restoredFrom?.isComplete === true && restoredFrom.isPaused === true && restoredFrom.digest === historyDigest(history);
+  return !isInUse && isCompleteAs(restoredFrom, { isDrill }) && restoredFrom?.digest === historyDigest(history);
+}
+
+/** Whether the marker is that of a complete restore of this kind. Its digest does not cover the kind. */
+export function isCompleteAs(restoredFrom: RestoredFrom | undefined, { isDrill }: Kind): boolean {
+  return restoredFrom?.isComplete === true && restoredFrom.isPaused === true && (restoredFrom.isDrill === true) === isDrill;
 }
 
 async function earlierAttempt({ id, data }: ServerConfig['node']) {

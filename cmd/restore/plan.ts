@@ -65,12 +65,12 @@ export function previewRestore(request: RestoreRequest, host: Host) {
 }
 
 async function check(request: PlanRequest, { source, isQuick, onNote }: PlanOptions & { readonly source: Source }, host: Host) {
-  const { replace, isPaused } = request;
+  const { replace, isDrill } = request;
   if (!host.emptiesDirectory) await checkEmpty(host.config.node.data);
   const plan = await source.plan({ onNote });
   if (!isQuick) await source.verify(plan.history);
   const replacement = await checkClusters(request, replace === undefined ? UNKNOWN_ORIGIN : await source.origin(), host);
-  if (!isQuick && !host.emptiesDirectory) await checkCanHold(host.config, plan.history, { isPaused });
+  if (!isQuick && !host.emptiesDirectory) await checkCanHold(host.config, plan.history, { isDrill });
   return { plan, replacement };
 }
 

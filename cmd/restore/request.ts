@@ -14,9 +14,9 @@ export interface RestoreRequest {
   /** How to reach the source's archive, where that differs from the configuration. */
   readonly options: ArchiveOptions;
   readonly target: CutArguments;
-  /** The new cluster starts paused. */
-  readonly isPaused: boolean;
-  /** Absent for a drill, which leaves the old cluster running. */
+  /** The new cluster serves only the clients that ask for a drill. */
+  readonly isDrill: boolean;
+  /** Absent for a drill, which leaves the old cluster running, and if another node has already raised the fence. */
   readonly replace: Replace | undefined;
 }
 
@@ -58,7 +58,7 @@ interface NewArchiveRules {
   readonly retryMs?: number;
   /** The host has tested the access as the node's user. On NFS, root may have less. */
   readonly isWritable?: boolean;
-  /** Files that belong to no ledger only cause a warning, for settings with which earlier releases accepted them. */
+  /** Files that belong to no ledger only cause a warning, because nothing needs to fence a drill. */
   readonly allowsOtherFiles?: boolean;
 }
 

@@ -6,7 +6,7 @@ import { type RestoreObserver, restoreBackup } from '../../log/backup/restoring.
 import type { ArchiveSource } from '../../log/identity/archive-source-file.ts';
 import type { ServerConfig } from '../server/server-config.ts';
 import type { WorkContext } from '../shared/progress.ts';
-import { checkEmpty, isRestoredPaused, restoreInto, rootWarning } from './data-directory.ts';
+import { checkEmpty, isRestored, restoreInto, rootWarning } from './data-directory.ts';
 import { type Fence, warnNotFenced } from './fence.ts';
 import { withSource } from './open-source.ts';
 import { planRestore, warnAboutConfiguration } from './plan.ts';
@@ -14,8 +14,6 @@ import { type Host, type NodeContext, type RestoreRequest, warnMarksStay } from 
 import { RESUME_NOTE, withProgress } from './source/backup-open.ts';
 import { type SourcePlan, transactionsOf } from './source/source-plan.ts';
 import { undoneChangesWarnings } from './source/undone-changes.ts';
-
-const VERSION_NOTE = 'a cluster that is restored paused needs version 0.7.0 or later for good: earlier versions refuse its data';
 
 export interface Restored {
   /** The configuration with which the data directory was written. */
@@ -28,7 +26,7 @@ export interface Restored {
 }
 
 interface Write {
-  readonly isPaused: boolean;
+  readonly isDrill: boolean;
   readonly config: ServerConfig;
   readonly plan: SourcePlan;
   /** The archive that has the history before the restored log. */
@@ -83,7 +81,7 @@ function writeSource(request: RestoreRequest, output: NodeContext, onNote: (text
     const damaged = new Set<string>();
     for (;;) {
       const plan = await source.plan({ onNote, damaged });
-      const write = { config: output.config, plan, archive: await source.link(), bytes: source.bytes, isPaused: request.isPaused };
+      const write = { config: output.config, plan, archive: await source.link(), bytes: source.bytes, isDrill: request.isDrill };
       try {
         await execute(write, output);
         warnAboutConfiguration(write.archive, output);
@@ -97,7 +95,7 @@ function writeSource(request: RestoreRequest, output: NodeContext, onNote: (text
   });
 }
 
-async function execute({ config, plan: { history, omitted }, archive, bytes, isPaused }: Write, output: WorkContext): Promise<void> {
+async function execute({ config, plan: { history, omitted }, archive, bytes, isDrill }: Write, output: WorkContext): Promise<void> {
   const { signal, note } = output;
   const directory = { ...config.node, partitions: history.partitions.length, segmentBytes: config.segmentBytes };
   let transactions = 0;
@@ -112,10 +110,11 @@ async function execute({ config, plan: { history, omitted }, archive, bytes, isP
     const ownerWarning = await withProgress(output, { label: 'restoring', ...size }, (onProgress) =>
       restoreInto(directory, async (target) => {
         // An earlier run may have been killed before it printed its result.
-        if (isPaused && (await isRestoredPaused(config, history))) return;
+        if (await isRestored(config, history, { isDrill })) return;
+        const marked = { ...target, isPaused: true, isDrill };
         await (archive === undefined
-          ? restoreBackup(history, { ...target, isPaused }, { onProgress })
-          : restoreArchive({ ...archive, history }, { ...target, isPaused }, { onProgress, onEntry }));
+          ? restoreBackup(history, marked, { onProgress })
+          : restoreArchive({ ...archive, history }, marked, { onProgress, onEntry }));
       }),
     );
     const warning = ownerWarning ?? (await rootWarning(directory.data));
@@ -123,6 +122,5 @@ async function execute({ config, plan: { history, omitted }, archive, bytes, isP
   } finally {
     if (signal.aborted) note(RESUME_NOTE);
   }
-  if (isPaused) note(VERSION_NOTE);
   for (const warning of await undoneChangesWarnings(omitted, signal)) note(warning);
 }

@@ -13,7 +13,7 @@ import type { Log } from './log-lines.ts';
 import type { PartitionFiles } from './partition-files.ts';
 import type { FormingCluster, InitialMember, ServerConfig } from './server-config.ts';
 
-type StoredState = Pick<DataDirectory, 'identity' | 'genesisText' | 'joined' | 'restoredFrom' | 'isRestoredPaused'>;
+type StoredState = Pick<DataDirectory, 'identity' | 'genesisText' | 'joined' | 'restoredFrom' | 'isRestoredPaused' | 'isDrill'>;
 
 /** The state machine that bootstraps or joins the cluster, and the peers that it contacts. */
 export interface ClusterEntry {
@@ -73,7 +73,7 @@ export function clusterEntryOf(
 /** The settings on which all nodes must agree at bootstrap, including the backup that they were restored from. */
 function configurationOf(
   { partitions, limits, acknowledge, initialMembers }: FormingCluster,
-  { restoredFrom, isRestoredPaused }: StoredState,
+  { restoredFrom, isRestoredPaused, isDrill }: StoredState,
 ): ClusterConfiguration {
   return {
     partitions,
@@ -81,6 +81,7 @@ function configurationOf(
     ...(acknowledge === 'received' ? { acknowledge } : {}),
     ...(restoredFrom === undefined ? {} : { restoredFrom }),
     ...(isRestoredPaused && { paused: true }),
+    ...(isDrill && { drill: true }),
     members: initialMembers.map(({ id, peer, client }) => ({ id, peerAddress: peer, clientAddress: client })),
   };
 }

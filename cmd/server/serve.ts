@@ -239,7 +239,7 @@ async function serve(config: ServerConfig, context: ServeContext): Promise<void>
   const { pod, cluster } = config;
   if (pod !== undefined && cluster.kind === 'join') {
     const own = { ...pod.own, id: config.node.id };
-    opened.push(startPodReconciler({ own, ...accessTo(pod, config), isNew: () => directory.genesisText === undefined, log }));
+    opened.push(startPodReconciler({ own, ...accessTo(pod, config, context.env), isNew: () => directory.genesisText === undefined, log }));
   }
   const genesis = await form(formingDriver, signal).catch((error) => handleLostData(error, { config, directory, log }));
   let archive: NodeArchive | undefined;
@@ -284,7 +284,7 @@ async function prepareToStop(
   if (pod !== undefined) {
     // Leaving the cluster has its own, longer timeout.
     context.deadline.cancel();
-    const access = accessTo(pod, config);
+    const access = accessTo(pod, config, context.env);
     if (signal.aborted) await leaveIfScaledDown({ id: config.node.id, pod, ...access, env: context.env, removed: removed.signal, log });
     // Confirm the removal first: peers may have reported it prematurely, and deleting the data is irreversible.
     else if (await confirmRemoved(config.node.id, { since: directory.joined?.index ?? 0, ...access }))
@@ -297,10 +297,15 @@ async function prepareToStop(
   await node.transferAllLeadership();
 }
 
+/** The installers give a node the URL of its own cluster, also before it has a genesis. */
+function isDrillInstallation({ LEDGERLINE_URL = '' }: NodeJS.ProcessEnv): boolean {
+  return /[?&]drill=true/.test(LEDGERLINE_URL);
+}
+
 /** How a client in this node reaches the other pods. */
-function accessTo(pod: PodIdentity, config: ServerConfig) {
+function accessTo(pod: PodIdentity, config: ServerConfig, env: NodeJS.ProcessEnv) {
   const addresses = otherPods(pod).map(({ client }) => client);
-  return { url: `ledgerline://${addresses.join()}`, ...connectTls(config) };
+  return { url: `ledgerline://${addresses.join()}${isDrillInstallation(env) ? '?drill=true' : ''}`, ...connectTls(config) };
 }
 
 /**
@@ -439,6 +444,7 @@ async function listen(
     onBulkRead: context.audit.onBulkRead,
     limits: { ...config.limits, connections: Math.min(config.limits.connections, budget.oneClient) },
     limitsRole: config.accounts.limitsRole,
+    servesDrillClients: isDrillInstallation(context.env),
     loadReflector: () => import('../../rpc/reflection/reflector.ts'),
   });
   opened.push(() => client.close());

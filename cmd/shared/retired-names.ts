@@ -37,6 +37,7 @@ export const RETIRED_SITE_KEYS: readonly RetiredName[] = [
   { name: 'webhooks.*.rewindEvents', unsafe: OFF },
   { name: 'publishers.*.rewindEvents', unsafe: OFF },
   { name: 'strictLevel', unsafe: LOWER_LEVELS },
+  { name: 'restore.paused', unsafe: OFF },
 ];
 
 /** The keys of a node's configuration, in the same form. */

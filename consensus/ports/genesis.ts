@@ -19,6 +19,7 @@ export interface ClusterConfiguration {
   readonly acknowledge?: 'received';
   readonly restoredFrom?: string;
   readonly paused?: true;
+  readonly drill?: true;
   readonly members: readonly Omit<Member, 'incarnation'>[];
 }
 
@@ -65,14 +66,15 @@ export function configurationTextOf(configuration: ClusterConfiguration): string
   });
 }
 
-type OptionalFields = Pick<Genesis, 'acknowledge' | 'restoredFrom' | 'paused'>;
+type OptionalFields = Pick<Genesis, 'acknowledge' | 'restoredFrom' | 'paused' | 'drill'>;
 
 /** The optional fields, in a fixed order. They are serialized only if they are set. */
-function optionalFields({ acknowledge, restoredFrom, paused }: OptionalFields): OptionalFields {
+function optionalFields({ acknowledge, restoredFrom, paused, drill }: OptionalFields): OptionalFields {
   return {
     ...(acknowledge === undefined ? {} : { acknowledge }),
     ...(restoredFrom === undefined ? {} : { restoredFrom }),
     ...(paused && { paused }),
+    ...(drill && { drill }),
   };
 }
 
@@ -117,17 +119,20 @@ export function parseGenesis(text: string, hash: (text: string) => string): Gene
   return { ...genesis, clusterId: hash(text) };
 }
 
-function readOptionalFields({ acknowledge, restoredFrom, paused }: Record<string, unknown>): OptionalFields {
+function readOptionalFields({ acknowledge, restoredFrom, paused, drill }: Record<string, unknown>): OptionalFields {
   if (acknowledge !== undefined && acknowledge !== 'received') throw new GenesisError('genesis: acknowledge must be absent or "received"');
   if (restoredFrom !== undefined && !(typeof restoredFrom === 'string' && DIGEST.test(restoredFrom))) {
     throw new GenesisError('genesis: restoredFrom is not 64 hexadecimal digits');
   }
   if (paused !== undefined && (paused !== true || restoredFrom === undefined))
     throw new GenesisError('genesis: paused must be absent, or true in a restored cluster');
+  if (drill !== undefined && (drill !== true || paused === undefined))
+    throw new GenesisError('genesis: drill must be absent, or true in a paused cluster');
   return optionalFields({
     ...(acknowledge === undefined ? {} : { acknowledge }),
     ...(restoredFrom === undefined ? {} : { restoredFrom }),
     ...(paused === true && { paused }),
+    ...(drill === true && { drill }),
   });
 }
 

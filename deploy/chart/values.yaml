@@ -131,7 +131,6 @@ tls:
 #   to: ["1:1234"]             # a recovery target; or `until`, with a time
 #   discard: []                # the archives whose later transactions you give up
 #   fenced: false              # confirms that the old nodes cannot run again
-#   paused: false              # refuses new traffic until `reconciled`; set it for every recovery
 #   laterClaims: []            # further old claims to export for `ledgerline reconcile`
 #   reconciled: false          # resumes, and starts the gateways and feeds
 #   drill: false               # restores beside a running source, which it does not change

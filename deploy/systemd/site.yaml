@@ -81,6 +81,5 @@ publishers:
 # restore:
 #   from: s3://acme-ledger/old # at another provider, its settings belong in config.history.archives
 #   fenced: true # confirms that no old node can run again. A drill does not need it
-#   paused: true # accept only reconciliation. The default is false
 #   reconciled: false # true resumes the cluster, and starts the gateways and the feeds
 #   drill: false # true marks nothing and starts no feed. It needs its own SITE and machines

@@ -128,7 +128,7 @@ function otherHistory(
   return new ArchiveError('OTHER_HISTORY', {
     what: `${url} is the archive of cluster ${found.cluster.slice(0, 12)}, not of cluster ${expected.cluster.slice(0, 12)}`,
     next:
-      `If this cluster should continue that ledger, stop it, and run \`ledgerline restore ${url} --config FILE\`: it does not know the keys that were paid there. ` +
+      `If this cluster should continue that ledger, stop it, and run \`ledgerline restore ${url} --config FILE --replace\`: it does not know the keys that were paid there. ` +
       'Otherwise use an empty location. Every cluster, including a restored one, needs an archive of its own.',
   });
 }

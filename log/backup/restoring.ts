@@ -24,6 +24,8 @@ export interface RestoreTarget extends Omit<DataDirectoryOptions, 'purpose'> {
   readonly keyIndex?: Pick<DataDirectory, 'raiseFormat'>;
   /** The new cluster starts paused. */
   readonly isPaused?: boolean | undefined;
+  /** The new cluster is a drill. */
+  readonly isDrill?: boolean | undefined;
 }
 
 /** Throwing from either callback stops the restore, which can be resumed later. */
@@ -53,7 +55,7 @@ export async function restoreBackup(source: HistorySource, target: RestoreTarget
   try {
     const owner = { restoredFrom: digest, partitions: source.partitions.length };
     await writeAncestry(target.disk, target.path, encodeAncestry(source.restoredAncestry, owner));
-    await writeRestoredFrom(target.disk, target.path, { digest, isComplete: true, isPaused: target.isPaused });
+    await writeRestoredFrom(target.disk, target.path, { digest, isComplete: true, isPaused: target.isPaused, isDrill: target.isDrill });
   } catch (error) {
     throw asLogError('cannot complete the restored directory', target.path, error);
   }

@@ -13,10 +13,12 @@ export const RESTORED_FROM_FILE = 'restored-from';
 const VERSION = 1;
 /** The version of `restored-from` for a paused restore. Earlier releases would ignore the pause, and refuse it. */
 const PAUSED_VERSION = 2;
+/** The version for a drill, which is paused too. Earlier releases would serve every client, and refuse it. */
+const DRILL_VERSION = 3;
 const BYTES_MAX = 1024;
 const VERSION_LINE = /^ledgerline (?:backup-of|restored-from) ([0-9]+)\n/;
 const BACKUP_OF = /^ledgerline backup-of 1\ncluster ([0-9a-f]{64})\n$/;
-const RESTORED_FROM = /^ledgerline restored-from ([12])\nbackup ([0-9a-f]{64})\nstate (under-way|complete)\n$/;
+const RESTORED_FROM = /^ledgerline restored-from ([123])\nbackup ([0-9a-f]{64})\nstate (under-way|complete)\n$/;
 
 /** The backup that a node was restored from. The node must not start while `isComplete` is false. */
 export interface RestoredFrom {
@@ -25,6 +27,8 @@ export interface RestoredFrom {
   readonly isComplete: boolean;
   /** Set when a paused restore completes. */
   readonly isPaused?: boolean | undefined;
+  /** Set when a drill completes. It implies `isPaused`. */
+  readonly isDrill?: boolean | undefined;
 }
 
 export interface Origin {
@@ -38,7 +42,7 @@ export async function readOrigin(disk: Disk, directory: string, names: ReadonlyS
   const read = (name: string, pattern: RegExp, versionMax = VERSION) =>
     names.has(name) ? readLines(disk, `${directory}/${name}`, { pattern, versionMax }) : Promise.resolve(undefined);
   const backup = await read(BACKUP_OF_FILE, BACKUP_OF);
-  const restored = await read(RESTORED_FROM_FILE, RESTORED_FROM, PAUSED_VERSION);
+  const restored = await read(RESTORED_FROM_FILE, RESTORED_FROM, DRILL_VERSION);
   return {
     backupOf: backup?.[1],
     restoredFrom:
@@ -47,7 +51,8 @@ export async function readOrigin(disk: Disk, directory: string, names: ReadonlyS
         : {
             digest: defined(restored[2], 'a digest'),
             isComplete: restored[3] === 'complete',
-            ...(Number(restored[1]) === PAUSED_VERSION && { isPaused: true }),
+            ...(Number(restored[1]) >= PAUSED_VERSION && { isPaused: true }),
+            ...(Number(restored[1]) === DRILL_VERSION && { isDrill: true }),
           },
   };
 }
@@ -58,9 +63,10 @@ export async function writeBackupOf(disk: Disk, directory: string, cluster: stri
 }
 
 /** Writes the marker durably, replacing any existing one. */
-export async function writeRestoredFrom(disk: Disk, directory: string, { digest, isComplete, isPaused }: RestoredFrom): Promise<void> {
+export async function writeRestoredFrom(disk: Disk, directory: string, restoredFrom: RestoredFrom): Promise<void> {
+  const { digest, isComplete, isPaused, isDrill } = restoredFrom;
   const state = isComplete ? 'complete' : 'under-way';
-  const version = isPaused ? PAUSED_VERSION : VERSION;
+  const version = isDrill ? DRILL_VERSION : isPaused ? PAUSED_VERSION : VERSION;
   await write(disk, { directory, name: RESTORED_FROM_FILE }, `ledgerline restored-from ${version}\nbackup ${digest}\nstate ${state}\n`);
 }
 

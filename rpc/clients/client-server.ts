@@ -2,7 +2,15 @@
 // and calls that arrive before bootstrap. The streams are in submit-handler.ts, tail-handler.ts and read-handler.ts,
 // and the unary calls in client-calls.ts.
 
-import type { Server, ServerCredentials, ServerDuplexStream, ServerUnaryCall, ServerWritableStream, sendUnaryData } from '@grpc/grpc-js';
+import type {
+  Metadata,
+  Server,
+  ServerCredentials,
+  ServerDuplexStream,
+  ServerUnaryCall,
+  ServerWritableStream,
+  sendUnaryData,
+} from '@grpc/grpc-js';
 import * as client from '@ledgerline/client/internal';
 import type { Ancestor } from '#protocol';
 import { HEARTBEAT_MS } from '#protocol';
@@ -28,7 +36,7 @@ import { type CallReads, type ReadingCall, ReadQueues } from './call-reads.ts';
 import { CallRights } from './call-rights.ts';
 import { callerOf, type IdentifiedCall } from './caller.ts';
 import * as calls from './client-calls.ts';
-import { negotiateProtocol, type StreamOptions } from './client-session.ts';
+import { checkDrill, negotiateProtocol, type StreamOptions } from './client-session.ts';
 import { LeaderLookups } from './leader-lookups.ts';
 import { authorizeProxiedCalls } from './proxied-calls.ts';
 import { type OpenReadSource, ReadHandler } from './read-handler.ts';
@@ -61,6 +69,8 @@ export interface ClientServerOptions extends calls.TlsStatus {
   readonly limits?: ClientLimits;
   /** The minimum role that may open an account which can go below zero, or set a limit or a status. Default: admin. */
   readonly limitsRole?: LimitsRole;
+  /** The installation is a drill. Its genesis lacks that if an earlier release has restored it. */
+  readonly servesDrillClients?: boolean | undefined;
   /** Enables server reflection. The in-memory ledger omits it, to keep its dependencies out of the client package. */
   readonly loadReflector?: LoadReflector | undefined;
 }
@@ -68,6 +78,8 @@ export interface ClientServerOptions extends calls.TlsStatus {
 interface Stream extends HeartbeatStream {
   fail(failure: CallFailure): void;
 }
+
+type StreamCall = IdentifiedCall & ReadingCall & { readonly metadata: Metadata };
 
 interface ClientTracking {
   readonly clients: ConnectedClients;
@@ -200,6 +212,13 @@ export class ClientServer {
     return this.#node;
   }
 
+  /** Returns the node, if it may serve this call. Throws `CallFailure`. */
+  #nodeFor({ metadata }: { readonly metadata: Metadata }): NodeService {
+    const node = this.#requireNode();
+    checkDrill(node, { asksForDrill: client.readDrill(metadata), servesDrillClients: this.#options.servesDrillClients });
+    return node;
+  }
+
   #sendHeartbeats(): void {
     const nextMs = this.#heartbeats.send(this.#streams.keys());
     this.#held.enforce();
@@ -258,7 +277,7 @@ export class ClientServer {
     }
   }
 
-  #submit(call: IdentifiedCall & ReadingCall, stream: SubmitChannel, name: string): void {
+  #submit(call: StreamCall, stream: SubmitChannel, name: string): void {
     const { meter, tracer, log, limitsRole = 'admin' } = this.#options;
     const rights = this.#rightsOf(call, name);
     const guard = new AccountGuard({ rights, limitsRole, log });
@@ -292,12 +311,12 @@ export class ClientServer {
     };
   }
 
-  #openStream<T extends Stream>(create: (options: StreamOptions) => T, call: IdentifiedCall & ReadingCall, name: string): void {
+  #openStream<T extends Stream>(create: (options: StreamOptions) => T, call: StreamCall, name: string): void {
     let hasEnded = false;
     let stream: T | undefined;
     const usage = this.#clients.at(call.getPeer());
     stream = create({
-      node: () => this.#requireNode(),
+      node: () => this.#nodeFor(call),
       client: usage,
       schedulerOf: this.#reads.of(call, usage.reads).schedulerOf,
       failed: (failure) => this.#logFailure(failure, call.getPeer(), name),
@@ -356,7 +375,7 @@ export class ClientServer {
   }
 
   #unary(name: string, serve: (node: NodeService, request: Buffer, call: ServerUnaryCall<Buffer, Buffer>) => Buffer | Promise<Buffer>) {
-    const answer = async (call: ServerUnaryCall<Buffer, Buffer>): Promise<Buffer> => serve(this.#requireNode(), call.request, call);
+    const answer = async (call: ServerUnaryCall<Buffer, Buffer>): Promise<Buffer> => serve(this.#nodeFor(call), call.request, call);
     return (call: ServerUnaryCall<Buffer, Buffer>, callback: sendUnaryData<Buffer>): void => {
       answer(call).then(
         (response) => callback(null, response),

@@ -1,4 +1,4 @@
-// The checks common to all client calls: cluster id, protocol version and partition number. Also defines the
+// The checks common to all client calls: cluster id, drill, protocol version and partition number. Also defines the
 // options that all stream handlers share.
 import { type ClientHello, commonProtocol, PROTOCOL_MAX, PROTOCOL_MIN, type ServerHello } from '#protocol';
 import type { NodeService, PartitionService } from '../../consensus/ports/service.ts';
@@ -27,6 +27,22 @@ export function negotiateProtocol(node: NodeService, hello: ClientHello | undefi
   }
   const incarnation = node.members().members.find(({ id }) => id === node.id)?.incarnation ?? '';
   return { cluster: clusterId, node: node.id, incarnation, protocol, version: VERSION };
+}
+
+/**
+ * Keeps drills and production apart, for clients of every release. `servesDrillClients` exempts a restored cluster whose
+ * genesis does not record that it is a drill. Throws `CallFailure`.
+ */
+export function checkDrill({ id, genesis }: NodeService, { asksForDrill, servesDrillClients }: DrillCall): void {
+  if (genesis.drill && !asksForDrill)
+    throw new CallFailure('WRONG_CLUSTER', `${id} belongs to a drill, which serves only clients whose URL has ?drill=true`);
+  if (!genesis.drill && asksForDrill && !(servesDrillClients && genesis.restoredFrom !== undefined))
+    throw new CallFailure('WRONG_CLUSTER', `the URL has ?drill=true, but ${id} does not belong to a drill: correct the URL`);
+}
+
+interface DrillCall {
+  readonly asksForDrill: boolean;
+  readonly servesDrillClients: boolean | undefined;
 }
 
 /** The memory that one read of the log reserves. A read returns at least one entry, however large. */

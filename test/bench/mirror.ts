@@ -12,6 +12,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { Random } from '../../cmd/shared/random.ts';
 import { openUnlimited } from '../support/account-journal.ts';
+import { liftDrill } from '../support/drill.ts';
 import { MIRROR_TABLES, MirrorDatabase } from '../support/mirror.ts';
 import { TestPostgres } from '../support/postgres.ts';
 import { Cleanups, commandsOf, MAIN, ready, startCluster, temporaryDirectory, until } from '../support/processes.ts';
@@ -175,7 +176,8 @@ async function measureRewind(): Promise<void> {
   for (const id of nodeIds) await cluster.kill(id);
   for (const id of nodeIds) {
     await rm(cluster.dataDirectory(id), { recursive: true });
-    await commands.json('restore', backup, '--config', cluster.configFile(id));
+    await commands.json('restore', backup, '--drill', '--config', cluster.configFile(id));
+    await liftDrill(cluster.dataDirectory(id));
   }
   for (const id of nodeIds) cluster.startNode(id);
   await ready(cluster);

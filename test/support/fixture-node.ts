@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { cp, readFile, writeFile } from 'node:fs/promises';
 import { Ledgerline } from '@ledgerline/client';
 import { DevCluster } from '../../cmd/testkit/dev-cluster.ts';
+import { drillUnlessReplacing, liftDrill } from './drill.ts';
 import { type CleanupScope, Cleanups, commandInProcess, READY_MS, temporaryDirectory } from './processes.ts';
 import { runProgram } from './released-programs.ts';
 
@@ -44,11 +45,12 @@ export function restoring(source: string, ...restoreFlags: string[]): Fill {
   return async (cluster) => {
     for (const command of [
       ['backup', 'verify', source],
-      ['restore', source, '--config', cluster.configFile('n1'), ...restoreFlags],
+      ['restore', source, ...drillUnlessReplacing(restoreFlags), '--config', cluster.configFile('n1'), ...restoreFlags],
     ]) {
       const { code, out, err } = await commandInProcess(command);
       assert.equal(code, 0, out + err);
     }
+    await liftDrill(cluster.dataDirectory('n1'));
   };
 }
 

@@ -60,7 +60,7 @@ export async function restorePaused(
   for (const id of cluster.ids()) {
     const output = { ...workContextOf(context), config: await loadConfig(cluster.configFile(id), {}) };
     await restore(
-      { source: parseSource(source), options: {}, target: { to }, isPaused: true, replace: undefined },
+      { source: parseSource(source), options: {}, target: { to }, isDrill: false, replace: undefined },
       { ...output, howToDiscard: String, howToAbandon: '' },
     );
     cluster.startNode(id);

@@ -2,6 +2,7 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Ledgerline } from '@ledgerline/client';
+import { drillUnlessReplacing, liftDrill } from './drill.ts';
 import { type CleanupScope, commandsOf, READY_MS, ready, startCluster, temporaryDirectory } from './processes.ts';
 
 export async function restorableSite(scope: CleanupScope, options: Parameters<typeof startCluster>[1] = {}) {
@@ -21,7 +22,8 @@ export async function restorableSite(scope: CleanupScope, options: Parameters<ty
       await site.ledger.close();
       await cluster.kill('n1');
       await rm(cluster.dataDirectory('n1'), { recursive: true });
-      await site.command('restore', backup, '--config', cluster.configFile('n1'), ...flags);
+      await site.command('restore', backup, ...drillUnlessReplacing(flags), '--config', cluster.configFile('n1'), ...flags);
+      await liftDrill(cluster.dataDirectory('n1'));
       cluster.startNode('n1');
       await ready(cluster);
       site.ledger = await connect();

@@ -10,6 +10,7 @@ import http2 from 'node:http2';
 import { basename, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { untilArchived } from '../processes/archive/progress.ts';
+import { liftDrill } from './drill.ts';
 import { drainConsumer, scopedAs, updateView } from './fixture-checkpoints.ts';
 import { writeKeyGapFixture } from './fixture-key-gap.ts';
 import { copyToFixture } from './fixture-node.ts';
@@ -183,7 +184,8 @@ try {
   // A restored node has no copy of the second chunk, so it cannot repair the archive.
   await rm(cluster.dataDirectory('n1'), { recursive: true });
   await writeFile(cluster.configFile('n1'), `${configuration}history: { lostThrough: { 1: ${checkpoint} } }\n`);
-  await succeeds('restore', pathToFileURL(archive).href, '--config', cluster.configFile('n1'));
+  await succeeds('restore', pathToFileURL(archive).href, '--drill', '--config', cluster.configFile('n1'));
+  await liftDrill(cluster.dataDirectory('n1'));
   for (const name of ['packs', 'log/0000/000/0000000002.chunk']) await rm(join(archive, 'partition-0001', name), { recursive: true });
   cluster.startNode('n1');
   await ready(cluster);

@@ -345,7 +345,7 @@ export class Cluster {
       this.#measurements.get(connection)?.abort();
       const description = decodeDescribeResponse(answer);
       if (expected !== undefined && this.#id === undefined) {
-        // A drill has ancestors too, but replaces none of them. Only one without a pause can be told apart.
+        // A restored cluster without a pause has not fenced its ancestors, so it replaces none of them.
         const isReplacement = description.partitions.some(({ pause }) => pause !== undefined);
         this.#id = await expected.respond({
           cluster: this.#checkHello(connection, description.hello).cluster,

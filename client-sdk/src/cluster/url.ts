@@ -1,10 +1,11 @@
-// The connect URL: `ledgerline://host:port,host:port?onlyGivenAddresses=true`.
+// The connect URL: `ledgerline://host:port,host:port?onlyGivenAddresses=true&drill=true`.
 
 import { invalid } from '../api/errors.ts';
 import { shown } from '../input/arguments.ts';
 
 const SCHEME = 'ledgerline://';
 const PORT_MAX = 65_535;
+const PARAMETERS = ['onlyGivenAddresses', 'drill'];
 
 /** Where a client may connect. */
 export interface ConnectTarget {
@@ -12,6 +13,8 @@ export interface ConnectTarget {
   readonly addresses: readonly string[];
   /** If true, the client does not dial the addresses that the nodes advertise. */
   readonly onlyGivenAddresses: boolean;
+  /** Set if the client asks for a drill. */
+  readonly isDrill?: true;
 }
 
 /** Parses a connect URL. `onlyGivenAddresses` applies if the URL or the options set it. Throws INVALID. */
@@ -22,9 +25,11 @@ export function parseTarget(url: string, options: { readonly onlyGivenAddresses?
   if (typeof onlyGivenAddresses !== 'boolean') throw invalid(`onlyGivenAddresses is ${shown(onlyGivenAddresses)}, not true or false`);
   const [list = '', ...query] = url.slice(SCHEME.length).split('?');
   const addresses = list.replace(/\/$/, '').split(',');
+  const enabled = enabledIn(query.join('?'));
   return {
     addresses: [...new Set(addresses.map((address) => checkAddress(address.trim(), `${SCHEME}${list}`)))],
-    onlyGivenAddresses: isRestrictedBy(query.join('?')) || onlyGivenAddresses,
+    onlyGivenAddresses: enabled.includes('onlyGivenAddresses') || onlyGivenAddresses,
+    ...(enabled.includes('drill') && { isDrill: true }),
   };
 }
 
@@ -33,12 +38,12 @@ export function parseUrl(url: string): string[] {
   return [...parseTarget(url).addresses];
 }
 
-/** The error does not quote the query: it may hold a secret that was meant for another URL. */
-function isRestrictedBy(query: string): boolean {
+/** The parameters that are true. The error does not quote the query: it may hold a secret that was meant for another URL. */
+function enabledIn(query: string): string[] {
   const parameters = [...new URLSearchParams(query)];
-  if (parameters.some(([name, value]) => name !== 'onlyGivenAddresses' || (value !== 'true' && value !== 'false')))
-    throw invalid('the connect URL has an unknown parameter or value; expected ?onlyGivenAddresses=true or ?onlyGivenAddresses=false');
-  return parameters.some(([, value]) => value === 'true');
+  if (parameters.some(([name, value]) => !PARAMETERS.includes(name) || (value !== 'true' && value !== 'false')))
+    throw invalid('the connect URL has an unknown parameter or value; expected ?onlyGivenAddresses=true or ?drill=true, or false');
+  return parameters.flatMap(([name, value]) => (value === 'true' ? name : []));
 }
 
 function checkAddress(address: string, url: string): string {

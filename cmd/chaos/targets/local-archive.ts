@@ -87,12 +87,12 @@ export class LocalArchive implements ArchiveControl {
     });
     this.#restored = cluster;
     const [id = ''] = cluster.ids();
-    await promisify(execFile)(process.execPath, [program, 'restore', this.#url, '--config', cluster.configFile(id)], {
+    await promisify(execFile)(process.execPath, [program, 'restore', this.#url, '--drill', '--config', cluster.configFile(id)], {
       env,
       signal,
     });
     cluster.startNode(id);
-    return { id, url: cluster.url };
+    return { id, url: `${cluster.url}?drill=true` };
   }
 
   async close(): Promise<void> {

@@ -97,7 +97,7 @@ export interface ArchiveControl {
   /** Records the final checks of the archive. */
   readonly record: RecordEvent;
   setState(state: StoreState): void;
-  /** Runs `ledgerline restore` for a new cluster of one node, and starts it. The node stops when the target closes. */
+  /** Restores a drill of one node, and starts it. The node stops when the target closes. */
   restore(signal: AbortSignal): Promise<{ readonly id: string; readonly url: string }>;
 }
 

@@ -87,7 +87,7 @@ export const ABANDON_RESTORE = command('abandon-restore', 'Let a cluster serve a
 
 export const RESTORE = command(
   'restore <dir>',
-  'Create the data directory of a node from a backup or an archive; nodes restored from the same backup form a new cluster',
+  'Create the data directory of a node from a backup or an archive; nodes restored from the same backup form a new cluster, which is paused until ledgerline resume',
   {
     dir: GENERATION,
     config: {
@@ -101,9 +101,8 @@ export const RESTORE = command(
       nargs: 1,
     },
     until: text('Instead of --to: omit what was committed at this time or later, e.g. 14:03 or 2026-12-23T14:03Z'),
-    replace: toggle(
-      'Fence the old cluster, and pause the new one until ledgerline resume. Use it for every recovery, and never for a drill',
-    ),
+    replace: toggle('A recovery: fence the old cluster, whose place the new one takes. Either this or --drill is required'),
+    drill: toggle('A drill: leave the old cluster running. The new one serves only clients whose URL has ?drill=true'),
     discard: {
       ...texts('With --replace: accept the loss of the later transactions in the archive at this URL, or "none"; repeatable'),
       nargs: 1,
@@ -116,6 +115,6 @@ export const RESTORE = command(
 )
   .example('$0 restore /backup/ledger --config node.yaml --replace --dry-run', 'check the restore, and print its plan')
   .example('$0 restore /backup/ledger --config node.yaml --replace', 'on every node, then start them')
-  .example('$0 restore /backup/ledger --config node.yaml', 'a drill, which leaves the old cluster running')
-  .example('$0 restore /backup/ledger --config node.yaml --to 1234', 'the ledger as it was after offset 1234')
-  .example('$0 restore s3://bucket/ledger --config node.yaml', 'from an archive; use the printed --to flags on the other nodes');
+  .example('$0 restore /backup/ledger --config node.yaml --drill', 'a drill, which leaves the old cluster running')
+  .example('$0 restore /backup/ledger --config node.yaml --replace --to 1234', 'the ledger as it was after offset 1234')
+  .example('$0 restore s3://bucket/ledger --config node.yaml --replace', 'from an archive; use the printed --to flags on the other nodes');

@@ -20,11 +20,16 @@ const PAUSED_TEXT = `The new cluster starts paused. When its nodes are ready (do
      After a recovery target, add --exclude PARTITION:KEY for each transaction that must stay undone.
   2. End the pause: ledgerline resume
   3. Restart the services and the gateways.`;
+const DRILL_TEXT = `This is a drill: the old cluster is not fenced, and the new one serves only clients whose URL has ?drill=true.
+It starts paused, so you can read it at once. To write to it, rehearse ledgerline reconcile and ledgerline resume with that URL.`;
+const CHOOSE_KIND =
+  'for a recovery, use --replace, which stops the old cluster for good. For a test beside the running cluster, use --drill';
 const HOW_TO_ABANDON =
   'delete any restored data directories, and run this on an old node, with its own configuration: ledgerline backup abandon-restore --config node.yaml --force';
 
 export async function runRestore(args: ArgumentsOf<typeof RESTORE>, context: Context): Promise<ExitCode> {
   const render = rendererOf(args, context);
+  if (args.replace === args.drill) throw usageError('restore needs either --replace or --drill', CHOOSE_KIND);
   const source = parseSource(args.dir);
   if (!args.replace && args.discard?.length) throw usageError('--discard needs --replace', 'a drill discards nothing, so omit it');
   const { discard = [] } = args;
@@ -33,7 +38,7 @@ export async function runRestore(args: ArgumentsOf<typeof RESTORE>, context: Con
     source,
     options: archiveOptionsOf(args),
     target: { to: args.to, until: args.until, zone: context.timeZone },
-    isPaused: args.replace,
+    isDrill: args.drill,
     replace: args.replace ? { discard } : undefined,
   };
   const host = {
@@ -49,8 +54,8 @@ export async function runRestore(args: ArgumentsOf<typeof RESTORE>, context: Con
   const restored = await restore(request, host);
   const { fence } = restored;
   const { json, text } = restoredReport(restored, { startsNode: false });
-  render.document({ ...json, fenced: fence?.notFenced.length === 0, ...fence, paused: args.replace }, () =>
-    [text, fenceText(fence), ...(args.replace ? [PAUSED_TEXT] : [])].join('\n'),
+  render.document({ ...json, fenced: fence?.notFenced.length === 0, ...fence, paused: true, drill: args.drill }, () =>
+    [text, ...(fence === undefined ? [DRILL_TEXT] : [fenceText(fence), PAUSED_TEXT])].join('\n'),
   );
   return EXIT.ok;
 }
@@ -58,7 +63,7 @@ export async function runRestore(args: ArgumentsOf<typeof RESTORE>, context: Con
 function planReport({ plan, fence, alreadyMarked, undone }: Awaited<ReturnType<typeof previewRestore>>, { node }: ServerConfig): Report {
   const fencing =
     fence === undefined
-      ? ['This is a drill: it would mark nothing, and the new cluster would not be paused.']
+      ? ['This is a drill: it would mark nothing, and the new cluster would serve only clients whose URL has ?drill=true.']
       : [
           ...fence.marked.map((url) =>
             alreadyMarked.includes(url)
@@ -66,16 +71,16 @@ function planReport({ plan, fence, alreadyMarked, undone }: Awaited<ReturnType<t
               : `It would mark ${url} as replaced, which stops the nodes that write there.`,
           ),
           ...fence.notFenced.map((reason) => `WARNING: not fenced: ${reason}`),
-          'The new cluster would be paused until ledgerline resume.',
         ];
   const marks = fence && { marks: fence.marked, notFenced: fence.notFenced };
   return {
-    json: { dryRun: true, node: node.id, data: node.data, ...plan.json, undone, ...marks, paused: fence !== undefined },
+    json: { dryRun: true, node: node.id, data: node.data, ...plan.json, undone, ...marks, paused: true, drill: fence === undefined },
     text: [
       plan.text,
       ...undone,
       `It would restore ${node.data} for node ${node.id}.`,
       ...fencing,
+      'The new cluster would be paused until ledgerline resume.',
       fence?.notFenced.length
         ? 'The restore would succeed, but would not fence the old cluster. Nothing was changed.'
         : 'All checks have passed, and nothing was changed.',
@@ -88,9 +93,7 @@ export function restoredReport({ config, plan }: Restored, { startsNode }: Pick<
   return { json: { node: config.node.id, data: config.node.data, ...plan.json }, text: `${plan.text}\n${steps}` };
 }
 
-export function fenceText(fence: Fence | undefined): string {
-  if (fence === undefined)
-    return 'The old cluster is not fenced, and the new one is not paused. That suits a drill; for a recovery, restore with --replace.';
+export function fenceText(fence: Fence): string {
   if (fence.notFenced.length > 0) return 'The old cluster is not fenced. Stop and disable all of its nodes before you resume the new one.';
   return `The old cluster is fenced by a mark in ${fence.marked.join(' and ')}. Stop its nodes too, because they may be unable to read it.`;
 }

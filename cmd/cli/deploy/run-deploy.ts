@@ -2,7 +2,6 @@
 
 import { RESTORE_PAGE } from '../../install/bundles/bundle.ts';
 import { Installation, type Machine } from '../../install/bundles/installation.ts';
-import { NOT_PAUSED } from '../../install/bundles/restore-pause.ts';
 import { abandonOnNode, install, restoreNode, salvageInto } from '../../install/bundles/scripts.ts';
 import { thisMachine } from '../../install/bundles/this-machine.ts';
 import { EXIT, type ExitCode } from '../../shared/exit.ts';
@@ -33,8 +32,7 @@ export async function runRestore(args: ArgumentsOf<typeof RESTORE>, context: Con
   const { restoredReport, fenceText } = await import('../backup/run-restore.ts');
   work.print(restoredReport(restored, { startsNode: true }));
   if (restored.fence !== undefined) installation.machine.report(fenceText(restored.fence));
-  const isPaused = installation.manifest.pause !== undefined;
-  installation.machine.report(isPaused ? PAUSED_TEXT : NOT_PAUSED);
+  installation.machine.report(PAUSED_TEXT);
   return runInstall(args, context, machine).catch(async (error: unknown) => {
     if (restored.fence === undefined) throw error;
     const [{ warnMarksStay }, { HOW_TO_ABANDON }] = await Promise.all([

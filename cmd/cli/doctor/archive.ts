@@ -99,7 +99,7 @@ async function ownFinding(
   const owner = `cluster ${archive.identity.cluster.slice(0, CLUSTER_DIGITS)}`;
   if (archive.identity.cluster === cluster) return ok(`${url} is the archive of this cluster${encryptionText(archive)}`);
   const remedy =
-    `to continue that ledger after the loss of its nodes, run \`ledgerline restore ${url} --config FILE\`. ` +
+    `to continue that ledger after the loss of its nodes, run \`ledgerline restore ${url} --config FILE --replace\`. ` +
     'A restored or new cluster needs an empty location of its own in archive.url';
   if (cluster !== undefined) return fail(`${url} is the archive of ${owner}, not of cluster ${cluster.slice(0, CLUSTER_DIGITS)}`, remedy);
   if (config.cluster.kind === 'join') return ok(`${url} is the archive of ${owner}${encryptionText(archive)}`);

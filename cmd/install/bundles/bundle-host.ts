@@ -17,13 +17,13 @@ export const HOW_TO_ABANDON =
 
 /** `prepareDirectory` installs the files. */
 export async function bundleHost(installation: Installation, output: WorkContext, install: () => Promise<void>): Promise<Host> {
-  const { latestArchive, isDrill, pause } = installation.manifest;
+  const { latestArchive, isDrill } = installation.manifest;
   return {
     ...output,
     config: await bundledConfig(installation),
     howToDiscard: addDiscardFlags,
     howToAbandon: HOW_TO_ABANDON,
-    ...(!isDrill && { newArchive: { isWritable: true, allowsOtherFiles: pause === undefined } }),
+    ...(!isDrill && { newArchive: { isWritable: true } }),
     readRecords: async () => ({ records: [(await withRecord(installation, (store) => store.read())) ?? []].flat(), latestArchive }),
     // The cluster that last ran on this machine is the source, or a restore that this one corrects.
     recordAncestors: (clusters) =>

@@ -28,16 +28,16 @@ export const serviceSchema = z.object({
 });
 
 export const manifestSchema = z.object({
-  /** 2 for a drill or a paused restore. Earlier releases refuse it, because they would fence, and would not pause. */
-  version: z.literal([1, 2]),
+  /** 2 during a recovery, and 3 for a drill. A release that would not pause, or not record the drill, refuses it. */
+  version: z.literal([1, 2, 3]),
   host: z.string(),
   /** Identifies the restore that created the cluster. Empty for the first cluster. */
   origin: z.string(),
   /** Present until the restore is reconciled. */
   restoreFrom: z.string().optional(),
-  /** The id of a paused restore that is not reconciled. */
+  /** The id of a restore that is not reconciled. */
   pause: z.string().optional(),
-  /** The id of the paused restore that `restore.reconciled` confirms. */
+  /** The id of the restore that `restore.reconciled` confirms. */
   resumes: z.string().optional(),
   isDrill: z.literal(true).optional(),
   /** During a restore, the archive that the site had before it. */

@@ -15,7 +15,6 @@ import type { Report } from '../../shared/progress.ts';
 import { shellLine } from '../../shared/shell.ts';
 import { unknownStarts, withStarts } from '../feed-starts.ts';
 import { ARCHIVE_KEY, MANIFEST, type Manifest, manifestSchema, NODE_UNIT, RESTORE_PAGE, readJson, replaceFile, TOKENS } from './bundle.ts';
-import { NOT_PAUSED } from './restore-pause.ts';
 import { issuedIn, renewCertificates } from './site-certificates.ts';
 import { loadCredentials } from './site-credentials.ts';
 import { checkDrill } from './site-drill.ts';
@@ -33,7 +32,7 @@ import {
   storeFlags,
   urlOf,
 } from './site-services.ts';
-import { type Cluster, isPaused, isRestoring, planSite, type SiteState, stateSchema } from './site-state.ts';
+import { type Cluster, isRestoring, planSite, type SiteState, stateSchema } from './site-state.ts';
 
 /** On some distributions, sudo omits /usr/local/bin from PATH. */
 const SCRIPT_START = '#!/bin/sh\nPATH=$PATH:/usr/local/bin:/usr/sbin\n';
@@ -90,15 +89,17 @@ export async function initSite(args: {
     `Copy each bundle to its machine, and run there, one at a time: sudo sh HOST/${isRestoring(site) ? 'restore' : 'install'}.sh`,
     ...pauseSteps(site),
   ].join('\n');
-  if (isRestoring(site) && !isPaused(site)) notes.push(NOT_PAUSED);
-  if (site.restore?.drill) notes.push('This is a drill: it marks nothing, and starts no mirror, webhook or publisher');
+  if (site.restore?.drill)
+    notes.push(
+      'This is a drill: it marks nothing, starts no mirror, webhook or publisher, and serves only clients whose URL has ?drill=true',
+    );
   notes.push(...unknownStarts(starts, startingNow));
   if (before.cluster !== undefined && !before.isDrill) notes.push(...notesOn(site, before.cluster));
   return { json: { out, machines, issued, expires }, text, notes: [...site.notices, ...(config.notices ?? []), ...notes] };
 }
 
 function pauseSteps(site: Site): string[] {
-  if (!isPaused(site)) return [];
+  if (!isRestoring(site)) return [];
   const machine = reconcileMachineOf(site);
   const stopped = Object.entries(site.mirrors).flatMap(([name, { rewind }]) => (rewind ? [] : name));
   return [
@@ -142,11 +143,11 @@ async function writeBundle(out: string, { host, services, ...history }: Content,
   const own = services.filter(({ machine, runsInRestore }) => machine === host && (runsInRestore || !isRestoring(site)));
   const hasNode = own.some(({ unit }) => unit === NODE_UNIT);
   const manifest: Manifest = {
-    version: isPaused(site) || site.restore?.drill ? 2 : 1,
+    version: site.restore?.drill ? 3 : isRestoring(site) ? 2 : 1,
     host,
     origin: cluster.restore === undefined ? '' : `${cluster.restore.from} ${cluster.restore.into ?? ''}`,
     restoreFrom: isRestoring(site) ? site.restore?.from : undefined,
-    pause: isPaused(site) ? cluster.pause : undefined,
+    pause: isRestoring(site) ? cluster.pause : undefined,
     resumes: site.restore?.reconciled ? cluster.pause : undefined,
     isDrill: site.restore?.drill || undefined,
     latestArchive: cluster.previousArchive,

@@ -11,8 +11,6 @@ import { bundledConfig, isBootstrapped, queryStatus, waitFor } from './node-chec
 
 const PAUSE_FILE = '/etc/ledgerline/paused-restore';
 
-export const NOT_PAUSED = `This restore does not pause, so retries can pay twice, and holds expire before you reconcile. A recovery needs restore.paused: true (${RESTORE_PAGE})`;
-
 /** Call it before the data directory is written. */
 export async function recordPause(installation: Installation): Promise<void> {
   const { pause } = installation.manifest;
@@ -30,10 +28,11 @@ export async function checkPause(installation: Installation): Promise<(() => Pro
   const recorded = await textIn(installation.path(PAUSE_FILE));
   const isPaused = recorded !== '' && (await isRestoredPaused(installation));
   if (restoreFrom !== undefined) {
-    if (isPaused === (pause !== undefined)) return undefined;
+    // A cluster that was restored without a pause keeps running, but no new one may start so.
+    if (isPaused ? pause !== undefined : isBootstrapped(installation)) return undefined;
     throw refusal(
-      `restore.paused is ${!isPaused} in this bundle, but the node ${isPaused ? 'was restored paused' : 'is not paused'}`,
-      `use the latest bundle. To change the setting, restore again: ${RESTORE_PAGE}`,
+      isPaused ? 'this bundle is older than the restore of its node' : 'the node was restored without a pause',
+      `use the latest bundle. If the cluster has not started, restore all nodes again: ${RESTORE_PAGE}`,
     );
   }
   if (!isPaused) return () => forgetPause(installation);

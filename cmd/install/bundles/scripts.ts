@@ -98,7 +98,9 @@ export async function salvageInto(
 export async function restoreNode(installation: Installation, args: BundleRestore, context: WorkContext): Promise<Restored> {
   const from = sourceOf(installation);
   await installation.checkOwner();
-  const { isDrill, pause } = installation.manifest;
+  const { isDrill = false, pause, version } = installation.manifest;
+  if (pause === undefined || (isDrill && version < 3))
+    throw refusal('an earlier version wrote this bundle', 'nothing was changed. Run ledgerline deploy init again, and use the new bundles');
   if (isDrill && args.discard?.length) throw usageError('a drill discards nothing', 'omit --discard');
   await checkCanRestore(installation);
   const recordRevocations = await checkRevocations(installation);
@@ -107,7 +109,7 @@ export async function restoreNode(installation: Installation, args: BundleRestor
   const archive = named?.kind === 'archive' ? named.url.url : undefined;
   const replace = isDrill ? undefined : { discard: args.discard ?? [], archive };
   const target = { to: args.to, until: args.until };
-  const request = { source: parseSource(args.backup ?? from), options: {}, target, isPaused: pause !== undefined, replace };
+  const request = { source: parseSource(args.backup ?? from), options: {}, target, isDrill, replace };
   const [{ bundleHost }, { restore }] = await Promise.all([import('./bundle-host.ts'), import('../../restore/restore.ts')]);
   const host = await bundleHost(installation, { ...context, env: nodeVariables(installation) }, async () => {
     await recordRevocations();

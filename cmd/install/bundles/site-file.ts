@@ -117,7 +117,6 @@ const schema = z.strictObject({
     .strictObject({
       from: z.union([archiveUrl, line.startsWith('/')], 'expected the URL of the old archive, or the absolute path of a backup'),
       fenced: z.literal([true, false], FENCED).optional(),
-      paused: z.boolean().default(false),
       drill: z.boolean().default(false),
       reconciled: z.boolean().default(false),
     })
@@ -164,7 +163,7 @@ export function parseSite(text: string, file: string): Site {
   if (error !== undefined) throw invalid(error.issues.flatMap((issue) => problemsOf(issue, { file, document })));
   const { hosts, removed, clients, mirrors, webhooks, publishers } = data;
   const names = [...hosts.map(({ id }) => id), ...removed, ...[clients, mirrors, webhooks, publishers].flatMap(Object.keys)];
-  if (data.restore?.paused) names.push(RECONCILE_GATEWAY);
+  if (data.restore?.reconciled === false) names.push(RECONCILE_GATEWAY);
   for (const list of [hosts.map(({ host }) => host), ['ca', 'archive', 'operator', 'gateway', 'prometheus', ...names]]) {
     const repeated = list.map((name) => name.toLowerCase()).find((name, at, all) => all.indexOf(name) !== at);
     if (repeated !== undefined)

@@ -9,7 +9,7 @@ import { ARCHIVE_KEY, BOOTSTRAP_RECORD, DATA, GOOGLE_KEY, NODE_CONFIG, NODE_UNIT
 import type { SiteCredentials } from './site-credentials.ts';
 import { feedsOf, RECONCILE_GATEWAY, type Site } from './site-file.ts';
 import { type FeedCommand, publishCommand } from './site-publishers.ts';
-import { type Cluster, isPaused } from './site-state.ts';
+import { type Cluster, isRestoring } from './site-state.ts';
 
 type Texts = Readonly<Record<string, string>>;
 
@@ -44,8 +44,8 @@ const GATEWAY = { unit: 'ledgerline-gateway.service', user: 'ledgerline-gateway'
 const FIRST_FEED_PORT = 7602;
 const HEADER = '# Written by `ledgerline deploy init`. To change it, edit site.yaml.\n';
 
-export function urlOf({ hosts }: Site): string {
-  return `ledgerline://${hosts.map(({ host }) => `${host}:7401`).join(',')}`;
+export function urlOf({ hosts, restore }: Site): string {
+  return `ledgerline://${hosts.map(({ host }) => `${host}:7401`).join(',')}${restore?.drill ? '?drill=true' : ''}`;
 }
 
 /** By default, a gateway or a feed has two instances, for failover. */
@@ -55,7 +55,7 @@ export function machinesOf({ hosts }: Site, { machines }: { readonly machines?: 
 
 /** The gateway of a pause has an admin's key, so it runs only beside a node, whose key has those rights already. */
 export function reconcileMachineOf(site: Site): string | undefined {
-  if (site.gateway === undefined || !isPaused(site)) return undefined;
+  if (site.gateway === undefined || !isRestoring(site)) return undefined;
   const [hosts, usual] = [site.hosts.map(({ host }) => host), machinesOf(site, site.gateway)];
   return hosts.find((host) => usual.includes(host)) ?? hosts[0];
 }
@@ -106,6 +106,7 @@ function nodes(inputs: Inputs): Service[] {
       '[Service]',
       'StateDirectory=ledgerline-bootstrap',
       `Environment=LEDGERLINE_BOOTSTRAP_RECORD=${BOOTSTRAP_RECORD}`,
+      ...(site.restore?.drill ? [`Environment=LEDGERLINE_URL=${urlOf(site)}`] : []),
       // With `-`, a missing directory stops only the archiving.
       ...directories.map((quoted) => `ReadWritePaths="-${quoted.slice(1)}`),
     ];
@@ -181,7 +182,7 @@ function feeds(inputs: Inputs): Service[] {
     const { command, secrets, broker } = feedCommand(inputs, { name, directory });
     if (feed.rewind) command.push('--rewind');
     // The lost rows of a mirror show what to resubmit.
-    const runsInRestore = isPaused(site) && Object.hasOwn(site.mirrors, name) && feed.rewind;
+    const runsInRestore = isRestoring(site) && Object.hasOwn(site.mirrors, name) && feed.rewind;
     const files = {
       ...unitFiles(inputs, ['ledgerline-feed@.service']),
       [`${directory}/environment`]: clientEnvironment(site, {

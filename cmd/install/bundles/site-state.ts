@@ -10,7 +10,7 @@ const nodes = z.array(z.object({ id: z.string(), host: z.string() }));
 const clusterSchema = z.object({
   /** The source and the first archive of a restore, which together identify it. Absent for the first cluster. */
   restore: z.object({ from: z.string(), into: z.string().optional() }).optional(),
-  /** The id of a paused restore. It is random, because two restores of a backup path can have the same settings. */
+  /** The id of the restore's pause. It is random, because two restores of a backup path can have the same settings. */
   pause: z.string().optional(),
   initialMembers: nodes,
   nodes,
@@ -44,10 +44,6 @@ export function isRestoring({ restore }: Site): boolean {
   return restore?.reconciled === false;
 }
 
-export function isPaused(site: Site): boolean {
-  return isRestoring(site) && site.restore?.paused === true;
-}
-
 /** Returns the cluster to write bundles for, and the state to save. */
 export function planSite(site: Site, state: SiteState, fixed: Cluster['fixed']): { cluster: Cluster; state: SiteState } {
   const { restore, file, archive } = site;
@@ -56,7 +52,7 @@ export function planSite(site: Site, state: SiteState, fixed: Cluster['fixed']):
   if (isRestoring(site)) {
     checkNotRestored(site, state.cluster);
     const isSame = state.pending?.restore?.from === restore?.from && state.pending?.archive === archive.url;
-    const pause = (isSame ? state.pending?.pause : undefined) ?? (isPaused(site) ? randomUUID() : undefined);
+    const pause = (isSame ? state.pending?.pause : undefined) ?? randomUUID();
     const pending = { ...newCluster(site, fixed), pause };
     return { cluster: { ...pending, previousArchive: state.cluster?.archive }, state: { ...state, pending } };
   }

@@ -79,7 +79,7 @@ export async function prepareRelease(release: Release, restore: string | undefin
       await checkRemovable(release, record);
     } else if (record.state === 'started') {
       record = afterRestore(name, record, value);
-      if (value.request.paused && record.isReconciled && !stored?.isReconciled) await checkResumable(release);
+      if (requestOf(record)?.paused && record.isReconciled && !stored?.isReconciled) await checkResumable(release);
     } else if (value.request.drill) {
       record = await admitDrill(release, record, value);
     } else {
@@ -100,8 +100,8 @@ export async function prepareRelease(release: Release, restore: string | undefin
 }
 
 function parseValue(json: string): RestoreValue {
-  const { reconciled, discard = [] } = JSON.parse(json);
-  return { request: parseRequest(json), isReconciled: reconciled === true, discard };
+  const { reconciled, discard = [], ...value } = JSON.parse(json);
+  return { request: parseRequest(JSON.stringify({ ...value, paused: true })), isReconciled: reconciled === true, discard };
 }
 
 /** The record's `reconciled` cannot be undone. */
@@ -115,7 +115,7 @@ async function checkRemovable({ api, name }: Release, record: BootstrapRecord): 
   const request = requestOf(record);
   if (request === undefined) return;
   // If that upgrade failed in a later hook, the reconcile gateway's certificate is still valid.
-  const isUnfinished = request.paused && (await api.find('deployments', `${name}-reconcile`)) !== undefined;
+  const isUnfinished = (await api.find('deployments', `${name}-reconcile`)) !== undefined;
   if (record.isReconciled && !isUnfinished) return;
   throw usageError(
     `the restore of ${name} is not reconciled`,
@@ -173,8 +173,9 @@ async function checkLedger(release: Release, request: RestoreRequest, archived: 
   return { archived, cluster, ancestors, records, claims, discard };
 }
 
+/** A restore that was recorded without a pause stays valid. */
 function isRecorded(record: BootstrapRecord, request: RestoreRequest): boolean {
-  return JSON.stringify(requestOf(record)) === JSON.stringify(request);
+  return JSON.stringify({ ...requestOf(record), paused: undefined }) === JSON.stringify({ ...request, paused: undefined });
 }
 
 /** Once a release has started, the only possible change is its reconciliation. */
@@ -242,5 +243,5 @@ function plan(release: Release, { request, discard }: RestoreValue, readRecords?
   };
   const replace = request.drill ? undefined : { discard };
   const options = { isQuick: true, onNote: release.note };
-  return planRestore({ source, options: {}, target: request, isPaused: request.paused === true, replace }, host, options);
+  return planRestore({ source, options: {}, target: request, isDrill: request.drill === true, replace }, host, options);
 }

@@ -134,14 +134,14 @@ export async function prepareArchive({ config, env }: NodeContext): Promise<stri
 }
 
 /** What the hook and the pods of the chart have in common. */
-export function chartHost(output: NodeContext, { paused, drill, release = 'OLD' }: RestoreRequest): Host {
+export function chartHost(output: NodeContext, { drill, release = 'OLD' }: RestoreRequest): Host {
   const pod = `${release.split('/').at(-1)}-0`;
   const howToAbandon = `uninstall this release, delete its own claims and its ConfigMap RELEASE${RECORD_SUFFIX}, install the old release with --no-hooks, and run: kubectl exec ${pod} -- ledgerline backup abandon-restore --config /etc/ledgerline/node.yaml --force`;
   return {
     ...output,
     howToDiscard,
     howToAbandon,
-    newArchive: { hint: USE_NEW_PREFIX, retryMs: STORE_RETRY_MS, allowsOtherFiles: drill || !paused },
+    newArchive: { hint: USE_NEW_PREFIX, retryMs: STORE_RETRY_MS, allowsOtherFiles: drill === true },
   };
 }
 

@@ -24,6 +24,7 @@ const requestSchema = z.object({
     .string()
     .regex(/^\d{4}-\d\d-\d\dT[\d:.]+(?:Z|[+-]\d\d:\d\d)$/, 'expected a time with its date and zone, e.g. 2026-12-23T14:03:00Z')
     .optional(),
+  // The hook sets it, whatever the values are.
   paused: option,
   drill: option,
 });

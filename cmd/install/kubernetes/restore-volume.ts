@@ -11,6 +11,7 @@ import { RESTORED_FROM_FILE, readOrigin, writeRestoredFrom } from '../../../log/
 import { GENESIS_FILE } from '../../../log/identity/genesis-file.ts';
 import { NEXT_IDENTITY_FILE } from '../../../log/identity/identity-file.ts';
 import { archiveOptionsFor, salvage } from '../../restore/backup/salvage.ts';
+import { isCompleteAs } from '../../restore/data-directory.ts';
 import { type Restored, restore } from '../../restore/restore.ts';
 import { configMapRecord } from '../../server/bootstrap-record.ts';
 import { fixHistory, type RestoringRecord } from '../../server/record-state.ts';
@@ -61,9 +62,8 @@ export async function restoreVolume(volume: Volume): Promise<void> {
       throw usageError(`${store.name} records no restore`, `install the restore as a new release, with Helm's hooks: ${RESTORE_PAGE}`);
     if (record?.state !== 'restoring') return note(`nothing to restore: ${store.name} is ${record?.state ?? 'missing'}`);
     const request = parseRequest(defined(record.request, 'a restore has a request'));
-    // The volume may be from before a change of `restore.paused`, which the digest does not cover.
-    const isAsRequested = restoredFrom?.isComplete && Boolean(restoredFrom.isPaused) === Boolean(request.paused);
-    if (isAsRequested && restoredFrom.digest === record.digest) return note(`${data} is restored`);
+    if (isCompleteAs(restoredFrom, { isDrill: request.drill === true }) && restoredFrom?.digest === record.digest)
+      return note(`${data} is restored`);
     if (attempts === ATTEMPTS_MAX) {
       const hint = `make sure that no old node runs. To repeat the restore, first ${abandonHint(defined(config.pod, 'a pod').set)}`;
       throw new CommandError('the source has changed since the first volume was restored', { code: 'OTHER_HISTORY', hint });
@@ -122,12 +122,10 @@ function warningLines(record: RestoringRecord, { fence, omitted }: Restored): st
   ];
 }
 
-function kindLines({ drill, paused }: RestoreRequest): string[] {
+function kindLines({ drill }: RestoreRequest): string[] {
   return [
-    ...(drill ? ['This is a drill: the source is not fenced, and no feed starts.'] : []),
-    paused
-      ? 'The new cluster is paused until you set restore.reconciled. It needs version 0.7.0 or later for good.'
-      : 'The new cluster is not paused, because restore.paused is not set: it takes writes and expires holds at once.',
+    ...(drill ? ['This is a drill: the source is not fenced, no feed starts, and the URL of a client needs ?drill=true.'] : []),
+    'The new cluster is paused until you set restore.reconciled.',
   ];
 }
 
@@ -139,7 +137,7 @@ function restoreOf(record: RestoringRecord, request: RestoreRequest, dir: string
   const archive = request.from === undefined ? undefined : parseArchiveUrl(request.from).url;
   // The pod that recorded the digest has marked and waited, and has fixed the end of the history.
   const replace = request.drill || record.digest !== undefined ? undefined : { discard: record.discard, archive };
-  return { source, options: {}, target, isPaused: request.paused === true, replace };
+  return { source, options: {}, target, isDrill: request.drill === true, replace };
 }
 
 /** Combines copies of the surviving volumes and the archive into a backup, and returns its path. */

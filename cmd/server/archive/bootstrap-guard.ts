@@ -46,7 +46,7 @@ export class BootstrapGuard {
 
   async #check(): Promise<string | undefined> {
     const { url } = this.#settings;
-    const restore = `\`${shellLine(['ledgerline', 'restore', url, '--config', 'FILE'])}\``;
+    const restore = `\`${shellLine(['ledgerline', 'restore', url, '--config', 'FILE', '--replace'])}\``;
     try {
       this.#store ??= await openStore(this.#settings, this.#options);
       if (this.#isClosed) this.#store.close();

@@ -28,8 +28,9 @@ import { FORMING_DISCOVERY_TICKS, FORMING_FRESH_TICKS } from '../../vocabulary/l
 import type { Genesis, NodeId } from '../../vocabulary/types.ts';
 import { isNamedIn, type LocalNodeInfo, membersNow, OWN_ID, storedGenesis, UnknownPeers } from './forming-shared.ts';
 
-/** The pause comes from the data directory, so no setting can correct it. */
-const RESTORE_ALIKE = 'restore all nodes with --replace or restore.paused, or none';
+/** The kind of a restore comes from the data directory, so no setting can correct it. */
+const KIND_KEYS = ['paused', 'drill'];
+const RESTORE_ALIKE = 'restore all nodes with --replace, or all with --drill';
 
 export interface FormingConfig extends LocalNodeInfo {
   readonly configuration: ClusterConfiguration;
@@ -225,10 +226,9 @@ export class Forming implements FormingMachine {
     const difference = configurationDifference(this.#configuration, hello.configuration);
     if (difference !== undefined) {
       const { key, ours, theirs } = difference;
-      other.reason =
-        key === 'paused'
-          ? `was restored ${theirs === 'true' ? 'with' : 'without'} the pause, unlike this node: ${RESTORE_ALIKE}`
-          : `has a different value for ${key}: ${theirs}, but this node has ${ours}`;
+      other.reason = KIND_KEYS.includes(key)
+        ? `has another kind of restore than this node: ${RESTORE_ALIKE}`
+        : `has a different value for ${key}: ${theirs}, but this node has ${ours}`;
       if (other.reported !== other.reason) ready.events.push({ kind: 'configuration-differs', node: hello.node, key, ours, theirs });
       other.reported = other.reason;
       return;
@@ -280,7 +280,7 @@ export class Forming implements FormingMachine {
     const difference = configurationDifference(this.#configuration, configurationTextOf(genesis));
     if (difference !== undefined) {
       const { key, ours, theirs } = difference;
-      const next = key === 'paused' ? RESTORE_ALIKE : `set ${key} to ${theirs} in the configuration of ${id} and start it again`;
+      const next = KIND_KEYS.includes(key) ? RESTORE_ALIKE : `set ${key} to ${theirs} in the configuration of ${id} and start it again`;
       const message = `${cluster} was bootstrapped with ${key} ${theirs}, but this node has ${ours}: ${next}`;
       this.#fail({ code: 'OTHER_CONFIGURATION', node: hello.node, message }, ready);
       return;

@@ -30,6 +30,7 @@ ledgerline://
 {{- range until (include "ledgerline.first" . | int) -}}
 {{ if . }},{{ end }}{{ $name }}-{{ . }}.{{ $name }}.{{ include "ledgerline.domain" $ }}:7401
 {{- end }}
+{{- if (.Values.restore).drill }}?drill=true{{ end }}
 {{- end }}
 
 {{/*
@@ -119,14 +120,9 @@ securityContext:
   {{- .Values.scratch | default (dict "emptyDir" dict) | toYaml | nindent 2 }}
 {{- end }}
 
-{{/* Not empty while the services must stay away from a restored ledger. */}}
+{{/* Not empty during the pause of a restore. */}}
 {{- define "ledgerline.unreconciled" -}}
 {{ if and .Values.restore (not .Values.restore.reconciled) }}true{{ end }}
-{{- end }}
-
-{{/* Not empty during the pause of a restore. */}}
-{{- define "ledgerline.paused" -}}
-{{ if and (include "ledgerline.unreconciled" .) .Values.restore.paused }}true{{ end }}
 {{- end }}
 
 {{/* The settings of each feed, by kind and name. */}}
@@ -140,8 +136,7 @@ securityContext:
 {{- $kind := index . 1 | splitList "-" | first -}}
 {{- $runsInPause := or (eq $kind "reconcile") (and (eq $kind "mirror") (last .).rewind) -}}
 {{- if and ($root.Values.restore).drill (hasKey (include "ledgerline.feeds" $root | fromJson) $kind) }}true
-{{- else if and $runsInPause (include "ledgerline.paused" $root) }}
-{{- else }}{{ include "ledgerline.unreconciled" $root }}
+{{- else if not $runsInPause }}{{ include "ledgerline.unreconciled" $root }}
 {{- end }}
 {{- end }}
 
@@ -149,7 +144,7 @@ securityContext:
 {{- define "ledgerline.workloads" -}}
 {{- $all := dict -}}
 {{- if .Values.gateway.replicas }}{{ $_ := set $all "gateway" .Values.gateway }}{{ end -}}
-{{- if include "ledgerline.paused" . }}{{ $_ := set $all "reconcile" (set (deepCopy .Values.gateway) "replicas" 1) }}{{ end -}}
+{{- if include "ledgerline.unreconciled" . }}{{ $_ := set $all "reconcile" (set (deepCopy .Values.gateway) "replicas" 1) }}{{ end -}}
 {{- range $kind, $feeds := include "ledgerline.feeds" . | fromJson -}}
 {{- range $feed, $settings := $feeds }}{{ $_ := set $all (print $kind "-" $feed) $settings }}{{ end -}}
 {{- end -}}
@@ -234,7 +229,7 @@ securityContext:
 - { name: prometheus, role: reader, secret: {{ $name }}-prometheus-tls, sans: [] }
 {{- end }}
 {{- end }}
-{{- if include "ledgerline.paused" . }}
+{{- if include "ledgerline.unreconciled" . }}
 {{- /* No client can have a name with a dot. The certificate has none of the names that new traffic uses. */}}
 - name: reconcile.gateway
   role: admin

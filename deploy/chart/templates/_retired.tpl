@@ -6,6 +6,7 @@ stands for every key of a mapping. values.schema.json accepts them as `retired`,
 strictLevel: ["0", "1", "2"]
 webhooks.*.rewindEvents: ["false"]
 publishers.*.rewindEvents: ["false"]
+restore.paused: ["false"]
 {{- end }}
 
 {{/* Prints a line for each retired value that has such a setting. */}}

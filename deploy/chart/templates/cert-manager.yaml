@@ -1,5 +1,5 @@
 {{- if .Values.tls.issuerRef }}
-{{- if include "ledgerline.paused" . }}
+{{- if include "ledgerline.unreconciled" . }}
 # cert-manager fills this Secret, but would not delete it after the pause.
 apiVersion: v1
 kind: Secret

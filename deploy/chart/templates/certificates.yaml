@@ -65,7 +65,7 @@ revoke: {{ if $restore.drill }}{}{{ else }}{{ .Values.tls.revoke | default dict 
 {{- with .Values.tls.replaceCa }}
 replaceCa: {{ merge (ternary dict (dict "url" (include "ledgerline.url" $)) (empty $.Values.replicas)) . | toJson }}
 {{- end }}
-{{- if and $restore.paused $restore.reconciled }}
+{{- if $restore.reconciled }}
 withdrawn: { name: reconcile.gateway, secret: {{ $name }}-reconcile.gateway-tls }
 {{- end }}
 certificates: {{ include "ledgerline.certificates" . | fromYamlArray | toJson }}

@@ -37,8 +37,6 @@ feeds: {
 {{- fail "restore needs from, fromClaims or both: docs/operating/kubernetes-restore.md" }}
 {{- else if $restore.drill }}
 {{- include "ledgerline.restore.checkDrill" . }}
-{{- else if and $restore.laterClaims (not $restore.paused) }}
-{{- fail "restore.laterClaims needs restore.paused: remove it, or list those claims in restore.fromClaims" }}
 {{- else if not $restore.fenced }}
 {{- fail "make sure that no old node can run again, and then set restore.fenced=true: docs/operating/kubernetes-restore.md" }}
 {{- else if or (not .Values.archive.enabled) (eq ($restore.from | default "") .Values.archive.url) }}
@@ -114,9 +112,9 @@ spec:
             {{- end }}
             {{- if $restore }}
             - {{ print "--restore=" (toJson $restore) | quote }}
-            {{- /* An earlier image would ignore both keys, and so fence the source of a drill. */}}
-            {{- if or $restore.paused $restore.drill }}
-            - --restore-version=2
+            {{- /* An earlier image would not pause, or not record that this is a drill. */}}
+            {{- if or (not $restore.reconciled) $restore.drill }}
+            - --restore-version=3
             {{- end }}
             {{- end }}
           env:
@@ -138,7 +136,7 @@ spec:
       volumes:
         - { name: scratch, emptyDir: {} }
         {{- include "ledgerline.archiveVolumes" . | nindent 8 }}
-      {{- else if $restore.paused }}
+      {{- else if $restore }}
           {{- /* The hook asks the cluster whether it can resume. Before the restore, the Secret does not exist. */}}
           volumeMounts:
             - { name: certificates, mountPath: /etc/ledgerline/certs/{{ $name }}-0, readOnly: true }

@@ -7,6 +7,7 @@ import { rm } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import type { Ledgerline } from '@ledgerline/client';
 import { RESTORED_FROM_FILE } from '../../../log/identity/backup-markers-file.ts';
+import { liftDrill } from '../../support/drill.ts';
 import { until } from '../../support/processes.ts';
 import {
   amountOf,
@@ -116,8 +117,9 @@ async function restore(site: Site, history: BuiltHistory): Promise<Row[]> {
     const isPlanned = (): boolean => existsSync(join(cluster.dataDirectory(NODE), RESTORED_FROM_FILE));
     const [planning, cost] = await Promise.all([
       costOf(site, () => until('the restore has made its plan', isPlanned, STEP_MS_MAX)),
-      costOf(site, () => site.command('restore', ARCHIVE_URL, '--config', cluster.configFile(NODE), ...target)),
+      costOf(site, () => site.command('restore', ARCHIVE_URL, '--drill', '--config', cluster.configFile(NODE), ...target)),
     ]);
+    await liftDrill(cluster.dataDirectory(NODE));
     const startup = await costOf(site, async () => checkTotals(await site.start(cluster), count));
     await site.stop();
     await rm(join(site.directory, 'restored'), { recursive: true });

@@ -8,6 +8,7 @@ import { Ledgerline } from '@ledgerline/client';
 import { flip } from '../../../cmd/chaos/faults/segment-damage.ts';
 import { DevCluster } from '../../../cmd/testkit/dev-cluster.ts';
 import { checkHistory, listOf, writeHistory } from '../../support/account-history.ts';
+import { drillUnlessReplacing, liftDrill } from '../../support/drill.ts';
 import { filesOf, linesLogged, truncateNewestSnapshot } from '../../support/file-damage.ts';
 import { checkSnapshots } from '../../support/load.ts';
 import {
@@ -63,7 +64,8 @@ async function lead(node: string): Promise<void> {
 async function restored(context: TestContext, backup: string, ...flags: string[]): Promise<Ledgerline> {
   const next = await DevCluster.prepare({ directory: await temporaryDirectory(cleanups), nodes: 1, partitions: 1, basePort: 0 });
   context.after(() => next.stop('SIGKILL'));
-  await succeeds('restore', backup, '--config', next.configFile('n1'), ...flags);
+  await succeeds('restore', backup, ...drillUnlessReplacing(flags), '--config', next.configFile('n1'), ...flags);
+  await liftDrill(next.dataDirectory('n1'));
   next.startNode('n1');
   return Ledgerline.connect(next.url, { deadlineMs: READY_MS });
 }

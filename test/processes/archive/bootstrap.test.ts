@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import { metricsAddress } from '../../support/alerts.ts';
+import { liftDrill } from '../../support/drill.ts';
 import { command, commandInProcess, commandsOf, ready, startCluster, temporaryDirectory, until } from '../../support/processes.ts';
 
 test('empty nodes wait for a restore, even if the creator of the genesis has no archive', async (context) => {
@@ -34,8 +35,9 @@ test('empty nodes wait for a restore, even if the creator of the genesis has no 
 
   await emptyAll();
   for (const id of cluster.ids()) {
-    const { code, err } = await commandInProcess(['restore', url, '--config', cluster.configFile(id)]);
+    const { code, err } = await commandInProcess(['restore', url, '--drill', '--config', cluster.configFile(id)]);
     assert.equal(code, 0, err);
+    await liftDrill(cluster.dataDirectory(id));
     cluster.startNode(id);
   }
   await ready(cluster);
@@ -56,7 +58,10 @@ test('an empty node starts a new ledger with an unused location or without an ar
     await cluster.stop();
     await rm(cluster.dataDirectory('n1'), { recursive: true });
     await writeFile(file, text);
-    if (text === original) assert.equal((await commandInProcess(['restore', url, '--config', file])).code, 0);
+    if (text === original) {
+      assert.equal((await commandInProcess(['restore', url, '--drill', '--config', cluster.configFile('n1')])).code, 0);
+      await liftDrill(cluster.dataDirectory('n1'));
+    }
     cluster.startNode('n1');
     await ready(cluster);
     assert.equal(await isDuplicate(), text === original);
@@ -81,7 +86,8 @@ test('without an archive, the bootstrap record makes an emptied node wait for a 
   await until('the node waits', async () => (await cluster.lastLines('n1', 3)).includes('records an earlier ledger'));
   await cluster.stop();
   await rm(cluster.dataDirectory('n1'), { recursive: true });
-  assert.equal((await commandInProcess(['restore', backup, '--config', cluster.configFile('n1')])).code, 0);
+  assert.equal((await commandInProcess(['restore', backup, '--drill', '--config', cluster.configFile('n1')])).code, 0);
+  await liftDrill(cluster.dataDirectory('n1'));
   cluster.startNode('n1');
   await ready(cluster);
   assert.equal(JSON.parse((await run('submit', 'payment', '--key', 'payout-1', '-o', 'json')).out).duplicate, true);

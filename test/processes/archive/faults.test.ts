@@ -134,7 +134,7 @@ describe('archiving', { skip: needs('SeaweedFS') }, () => {
       await until(text, async () => JSON.stringify(await linesLogged(empty, 'n1', 'waiting to be')).includes(text));
       await empty.stop();
     };
-    await waits({ archive: { url } }, `and run \`ledgerline restore ${url} --config FILE\``);
+    await waits({ archive: { url } }, `and run \`ledgerline restore ${url} --config FILE --replace\``);
     await waits({ archive: { url: 's3://no-such-bucket/a' } }, 'until it can read s3://no-such-bucket/a');
     await waits({ archive: { url: site.store.newUrl() }, env: { ...site.store.env, AWS_SECRET_ACCESS_KEY: 'wrong' } }, 'until it can read');
     assert.deepEqual(await site.store.list(url), source);

@@ -5,6 +5,7 @@ import { existsSync } from 'node:fs';
 import { cp, mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { test } from 'node:test';
 import { runAbandonRestore, runRestore } from '../../../cmd/cli/deploy/run-deploy.ts';
+import { liftDrill } from '../../support/drill.ts';
 import { commandInProcess, commandsOf, ready, SETTLE_MS, startCluster, until } from '../../support/processes.ts';
 import { TestMachine, testSite } from '../../support/site.ts';
 
@@ -42,13 +43,14 @@ test('a replaced cluster stops, and serves again only after the restore is aband
   await assert.rejects(restoreFrom('former'), /continued in .*\/latest$/);
   await assert.rejects(restoreFrom('latest', ['9']), { code: 'NOT_IN_BACKUP' });
 
-  // A plain restore, with the archive that restore.sh is about to name.
+  // A drill, with the archive that restore.sh is about to name.
   const next = await startCluster(t, { nodes: 1, onUnexpectedExit: () => undefined });
   await next.stop();
   await rm(next.dataDirectory('n1'), { recursive: true });
   await writeFile(next.configFile('n1'), `archive: ${JSON.stringify({ url: urlOf('restored'), keyFile })}\n`, { flag: 'a' });
-  assert.equal((await commandInProcess(['restore', urlOf('latest'), '--config', next.configFile('n1')])).code, 0);
+  assert.equal((await commandInProcess(['restore', urlOf('latest'), '--drill', '--config', next.configFile('n1')])).code, 0);
   assert.equal(existsSync(path('latest/notice-1.json')), false);
+  await liftDrill(next.dataDirectory('n1'));
 
   await restoreFrom('latest');
   next.startNode('n1');

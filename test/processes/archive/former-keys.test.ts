@@ -5,6 +5,7 @@ import { cp, mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { test } from 'node:test';
 import { parse, stringify } from 'yaml';
 import { runRestore, runSalvage } from '../../../cmd/cli/deploy/run-deploy.ts';
+import { liftDrill } from '../../support/drill.ts';
 import { commandInProcess, commandsOf, ready, SETTLE_MS, startCluster, until } from '../../support/processes.ts';
 import { TestMachine, testSite } from '../../support/site.ts';
 
@@ -39,8 +40,9 @@ test('history under a former key stays readable and restorable', async (t) => {
   await describeSite('second', 'cd');
   await useBundledArchive();
   await rm(data, { recursive: true });
-  const restored = await commandInProcess(['restore', urlOf('first'), '--config', config]);
+  const restored = await commandInProcess(['restore', urlOf('first'), '--drill', '--config', config]);
   assert.equal(restored.code, 0, restored.err);
+  await liftDrill(data);
   cluster.startNode('n1');
   assert.match(await run('get', '1'), /oldest/);
   await run('submit', 'payment', '--key', 'later');

@@ -9,6 +9,7 @@ import { pathToFileURL } from 'node:url';
 import { DevCluster, type DevClusterOptions } from '../../../cmd/testkit/dev-cluster.ts';
 import { nodeDisk } from '../../../log/disk/node-disk.ts';
 import { ARCHIVE_SOURCE_FILE, readArchiveSource, writeArchiveSource } from '../../../log/identity/archive-source-file.ts';
+import { liftDrill } from '../../support/drill.ts';
 import { has, needs } from '../../support/prerequisites.ts';
 import { type CleanupScope, Cleanups, command, commandInProcess, MAIN, temporaryDirectory, until } from '../../support/processes.ts';
 import { releasedVersion } from '../../support/released.ts';
@@ -52,7 +53,8 @@ async function succeeds(words: readonly string[], url?: string): Promise<string>
 /** Restores and starts a cluster, which must read every payment, and reverse one that only A has. */
 async function recover(context: TestContext, name: string, from: { words: string[]; kept?: Payments; archive?: string }) {
   const cluster = await prepare(context, name, from.archive === undefined ? {} : { storage, archive: archiveAt(from.archive) });
-  await succeeds(['restore', ...from.words, '--config', cluster.configFile('n1')]);
+  await succeeds(['restore', ...from.words, '--drill', '--config', cluster.configFile('n1')]);
+  await liftDrill(cluster.dataDirectory('n1'));
   const ledger = await startNodes(context, cluster);
   const kept = new Payments((from.kept ?? payments).acknowledged);
   await kept.reverse(ledger, kept.of(1)[from.kept === undefined ? 0 : 1] ?? assert.fail());
@@ -129,7 +131,8 @@ describe('a cluster whose archive.url has changed', () => {
 
   test('is restored without the location of its archive, and fails status --check until the loss is accepted', async (context) => {
     const cluster = await prepare(context, 'not-located', { env: WITHOUT_AWS });
-    await succeeds(['restore', pathOf('online'), '--key-file', pathOf('key'), '--config', cluster.configFile('n1')]);
+    await succeeds(['restore', pathOf('online'), '--key-file', pathOf('key'), '--drill', '--config', cluster.configFile('n1')]);
+    await liftDrill(cluster.dataDirectory('n1'));
     // An online backup has only the URL. The node has no S3 credentials, so it cannot send a request.
     const data = cluster.dataDirectory('n1');
     const { earlier = [] } = (await readArchiveSource(nodeDisk(), data, new Set([ARCHIVE_SOURCE_FILE]))) ?? {};
@@ -149,7 +152,8 @@ describe('a cluster whose archive.url has changed', () => {
 
   test('is restored without an archive of its own, and fails status --check while an earlier archive is missing', async (context) => {
     const cluster = await prepare(context, 'source-missing');
-    await succeeds(['restore', urlOf('B'), '--key-file', pathOf('key'), '--config', cluster.configFile('n1')]);
+    await succeeds(['restore', urlOf('B'), '--key-file', pathOf('key'), '--drill', '--config', cluster.configFile('n1')]);
+    await liftDrill(cluster.dataDirectory('n1'));
     const check = () => commandInProcess(['status', '--check'], { url: cluster.url });
     await rename(pathOf('A'), pathOf('A-unmounted'));
     try {

@@ -6,6 +6,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { parse, stringify } from 'yaml';
 import { DevCluster, type DevClusterOptions } from '../../../cmd/testkit/dev-cluster.ts';
+import { drillUnlessReplacing, liftDrill } from '../../support/drill.ts';
 import { type CleanupScope, type CommandResult, commandInProcess, ready, temporaryDirectory } from '../../support/processes.ts';
 import type { StoreProxy } from '../../support/store-proxy.ts';
 import type { TestStore } from '../../support/test-store.ts';
@@ -95,7 +96,11 @@ export class MixedSite {
 
   /** Restores the node n1, and returns the JSON output with the warnings. */
   async restore(cluster: DevCluster, words: readonly string[], options?: RunOptions) {
-    const { out, err } = await this.succeeds(['restore', ...words, '--config', cluster.configFile('n1'), '-o', 'json'], options);
+    const { out, err } = await this.succeeds(
+      ['restore', ...words, ...drillUnlessReplacing(words), '--config', cluster.configFile('n1'), '-o', 'json'],
+      options,
+    );
+    await liftDrill(cluster.dataDirectory('n1'));
     return { ...(JSON.parse(out) as { fenced: boolean; marked?: string[]; notFenced?: string[] }), err };
   }
 

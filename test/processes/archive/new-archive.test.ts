@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import { DevCluster } from '../../../cmd/testkit/dev-cluster.ts';
+import { liftDrill } from '../../support/drill.ts';
 import { Cleanups, commandInProcess, temporaryDirectory, until } from '../../support/processes.ts';
 import { Payments } from './payments.ts';
 import { displace, MiB, untilArchived, untilEveryNode } from './progress.ts';
@@ -49,8 +50,9 @@ test('the original of a copy is not taken for an earlier archive of the cluster 
       const next = await prepare(state);
       const config = ['--config', next.configFile('n1')];
       await appendFile(next.configFile('n1'), `history: { archives: [{ url: "${urlOf('original')}" }] }\n`);
-      const restore = await commandInProcess(['restore', urlOf('copy'), ...config]);
+      const restore = await commandInProcess(['restore', urlOf('copy'), '--drill', ...config]);
       assert.equal(restore.code, 0, restore.err);
+      await liftDrill(next.dataDirectory('n1'));
       const restored = await startNodes(scope, next);
       await new Payments(payments.acknowledged).checkComplete(restored);
       await untilArchived(restored);

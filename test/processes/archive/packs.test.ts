@@ -14,6 +14,7 @@ import { objectName, PACKS } from '../../../log/archive/numbered-objects.ts';
 import { ChunkWalk } from '../../../log/archive/restore/chunk-walk.ts';
 import { openStore } from '../../../log/archive/stores/open-store.ts';
 import { metricsAddress } from '../../support/alerts.ts';
+import { liftDrill } from '../../support/drill.ts';
 import { needs } from '../../support/prerequisites.ts';
 import { Cleanups, command, enableMetrics, MAIN, SETTLE_MS, temporaryDirectory, until } from '../../support/processes.ts';
 import { releasedVersion } from '../../support/released.ts';
@@ -91,7 +92,18 @@ test('an archive of version 0.3.0 is packed, and both versions restore it', { sk
   // This offset precedes the snapshots, so a restore reads the packed entries.
   const restore = async (name: string): Promise<string> => {
     const restored = await prepare(name);
-    const text = await succeeds('restore', url, '--key-file', keyFile, '--to', `1:${last.offset}`, '--config', restored.configFile('n1'));
+    const text = await succeeds(
+      'restore',
+      url,
+      '--key-file',
+      keyFile,
+      '--to',
+      `1:${last.offset}`,
+      '--drill',
+      '--config',
+      restored.configFile('n1'),
+    );
+    await liftDrill(restored.dataDirectory('n1'));
     await new Payments(payments.of(1, last.offset)).checkComplete(await startNodes(cleanups, restored));
     await restored.stop();
     return text;

@@ -5,6 +5,7 @@ import { after, before, describe, type TestContext, test } from 'node:test';
 import { type Ledgerline, LedgerlineError } from '@ledgerline/client';
 import { EXIT } from '../../../cmd/shared/exit.ts';
 import { listOf } from '../../support/account-history.ts';
+import { liftDrill } from '../../support/drill.ts';
 import { startGateway } from '../../support/gateway.ts';
 import { literally } from '../../support/literally.ts';
 import { needs } from '../../support/prerequisites.ts';
@@ -176,13 +177,14 @@ describe('recovery from an archive', { skip: needs('SeaweedFS') }, () => {
 
     test(`a ${kind} chunk after the newest snapshot fails the restore, which resumes once it is put back`, async (context) => {
       const cluster = await site.prepare(context);
-      const words = ['restore', url, '--config', cluster.configFile('n1')];
+      const words = ['restore', url, '--drill', '--config', cluster.configFile('n1')];
       await withDamage((await site.names(url, '.chunk')).at(-2), kind, async (name) => {
         const { code, out, err } = await site.run(...words);
         assert.equal(code, EXIT.damage, out + err);
         assert.match(err, literally(name), out + err);
       });
       await site.succeeds(...words);
+      await liftDrill(cluster.dataDirectory('n1'));
       await payments.checkComplete(await startNodes(context, cluster));
     });
 

@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Ledgerline } from '@ledgerline/client';
 import { DevCluster, type DevClusterOptions } from '../../../cmd/testkit/dev-cluster.ts';
+import { drillUnlessReplacing, liftDrill } from '../../support/drill.ts';
 import { type CleanupScope, type CommandResult, command, commandInProcess, MAIN, READY_MS, ready } from '../../support/processes.ts';
 import { TestS3 } from '../../support/s3.ts';
 import type { StoreProxy } from '../../support/store-proxy.ts';
@@ -71,7 +72,10 @@ export class Site<Store extends TestStore = TestS3> {
   /** Runs `ledgerline restore` separately for each node of a new cluster, and starts it. */
   async restore(scope: CleanupScope, words: readonly string[], options: Options = {}): Promise<Running> {
     const cluster = await this.prepare(scope, options);
-    for (const id of cluster.ids()) await this.succeeds('restore', ...words, '--config', cluster.configFile(id));
+    for (const id of cluster.ids()) {
+      await this.succeeds('restore', ...words, ...drillUnlessReplacing(words), '--config', cluster.configFile(id));
+      await liftDrill(cluster.dataDirectory(id));
+    }
     return { cluster, ledger: await startNodes(scope, cluster) };
   }
 

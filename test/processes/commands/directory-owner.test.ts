@@ -40,7 +40,7 @@ test('backup save, restore and log repair give their files to the owner of the d
   const restore = async (data: string) => {
     const config = join(directory, 'node.yaml');
     await writeFile(config, (await readFile(cluster.configFile('n1'), 'utf8')).replace('data: data', `data: ${data}`));
-    const result = await commands.run('restore', backup, '--config', config);
+    const result = await commands.run('restore', backup, '--drill', '--config', config);
     assert.equal(result.code, 0, result.err);
     return result.err;
   };

@@ -5,6 +5,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { Ledgerline } from '@ledgerline/client';
+import { liftDrill } from '../../support/drill.ts';
 import { startFixtureNode } from '../../support/fixture-node.ts';
 import { startGateway } from '../../support/gateway.ts';
 import { OperatorShell } from '../../support/operator-shell.ts';
@@ -152,7 +153,8 @@ test('reconcile.md: the key of a lost decline pays in the restored cluster, unle
   assert.match(dump.out, /^(?=.*invoice-7).*declined/im);
 
   const restored = await startFixtureNode(context, async (node) => {
-    await shell.repeat(`ledgerline restore ${backup} --config ${node.configFile('n1')}`);
+    await shell.repeat(`ledgerline restore ${backup} --drill --config ${node.configFile('n1')}`);
+    await liftDrill(node.dataDirectory('n1'));
   });
   await restored.ledger.accounts().transfer({ key: 'deposit-1', from: 'bank', to: 'alice', amount: 5000n });
   await shell.repeat(`${commandOf('resolve').replace('KEY', 'invoice-7').replace(/N$/, '1')} --url ${restored.cluster.url}`);

@@ -10,6 +10,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Ledgerline } from '@ledgerline/client';
 import { memoryLedger } from '@ledgerline/client/testing';
 import type { DevCluster } from '../../../cmd/testkit/dev-cluster.ts';
+import { liftDrill } from '../../support/drill.ts';
 import { type Instance, MIRROR_TABLES, MirrorDatabase, openAccounts, pay, socketUrl } from '../../support/mirror.ts';
 import { startPgBouncer, TestPostgres } from '../../support/postgres.ts';
 import { needs } from '../../support/prerequisites.ts';
@@ -256,7 +257,8 @@ describe('the mirror under faults', { skip: needs('PostgreSQL') }, () => {
     const restoreTo = async (offset: number): Promise<Ledgerline> => {
       await cluster.kill('n1');
       await rm(cluster.dataDirectory('n1'), { recursive: true });
-      await succeeds(cluster, 'restore', backup, '--config', cluster.configFile('n1'), '--to', String(offset));
+      await succeeds(cluster, 'restore', backup, '--drill', '--config', cluster.configFile('n1'), '--to', String(offset));
+      await liftDrill(cluster.dataDirectory('n1'));
       cluster.startNode('n1');
       return connectTo(cluster);
     };

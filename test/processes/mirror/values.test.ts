@@ -13,6 +13,7 @@ import { type SdkCall, submitCall } from '../../support/account-calls.ts';
 import { collect } from '../../support/account-journal.ts';
 import { AccountModel } from '../../support/account-model.ts';
 import { AccountRequests } from '../../support/account-requests.ts';
+import { liftDrill } from '../../support/drill.ts';
 import { MirrorDatabase, openAccounts, pay } from '../../support/mirror.ts';
 import { TestPostgres } from '../../support/postgres.ts';
 import { needs } from '../../support/prerequisites.ts';
@@ -170,8 +171,15 @@ async function restoreFixture(context: TestContext, fixture: string): Promise<De
   context.after(() => scope.run());
   const cluster = await DevCluster.prepare({ nodes: 1, partitions: 1, basePort: 0, directory: await temporaryDirectory(scope) });
   scope.after(() => cluster.stop('SIGKILL'));
-  const { code, err } = await commandInProcess(['restore', `test/fixtures/${fixture}/backup`, '--config', cluster.configFile('n1')]);
+  const { code, err } = await commandInProcess([
+    'restore',
+    `test/fixtures/${fixture}/backup`,
+    '--drill',
+    '--config',
+    cluster.configFile('n1'),
+  ]);
   assert.equal(code, 0, err);
+  await liftDrill(cluster.dataDirectory('n1'));
   cluster.startNode('n1');
   return cluster;
 }

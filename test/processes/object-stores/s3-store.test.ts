@@ -110,7 +110,7 @@ s3Test('commands outlast throttling, but not a wrong endpoint, an expired token 
     assert.match((await commandInProcess([...args, '--s3-endpoint', front.endpoint], { env: s3.env })).err, message);
   };
   const verify = ['backup', 'verify', url];
-  const commands = [verify, ['restore', url, '--config', file], ['backup', 'save', join(directory, 'left'), '--from-data', url]];
+  const commands = [verify, ['restore', url, '--drill', '--config', file], ['backup', 'save', join(directory, 'left'), '--from-data', url]];
   const retry = { timeoutMs: 1000, onRetry: () => undefined };
   const store = await openStore({ url, endpoint: proxy.endpoint }, { env: s3.env, isReadOnly: true, retry });
   t.after(() => store.close());

@@ -6,6 +6,7 @@ import { test } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import { Ledgerline } from '@ledgerline/client';
 import { DevCluster } from '../../../cmd/testkit/dev-cluster.ts';
+import { drillUnlessReplacing, liftDrill } from '../../support/drill.ts';
 import { startForwardProxy } from '../../support/forward-proxy.ts';
 import { literally } from '../../support/literally.ts';
 import { needs } from '../../support/prerequisites.ts';
@@ -48,12 +49,16 @@ test('a cluster is saved to an encrypted archive, verified, and restored from it
 
   const next = await DevCluster.prepare({ directory: join(directory, 'next'), nodes: 3, partitions: 1, basePort: 0, env: s3.readOnlyEnv });
   context.after(() => next.stop('SIGKILL'));
-  const printed = await run(['restore', url, '--config', next.configFile('n1')]);
+  const printed = await run(['restore', url, '--drill', '--config', next.configFile('n1')]);
+  await liftDrill(next.dataDirectory('n1'));
   const flags = /up to the same offsets: (.*)/.exec(printed)?.[1]?.split(' ') ?? [];
   await run(['backup', 'save', url, '--snapshot'], s3.env);
   await put('c');
   await run(['backup', 'save', url], s3.env);
-  for (const id of ['n2', 'n3']) await run(['restore', url, '--config', next.configFile(id), ...flags]);
+  for (const id of ['n2', 'n3']) {
+    await run(['restore', url, ...drillUnlessReplacing(flags), '--config', next.configFile(id), ...flags]);
+    await liftDrill(next.dataDirectory(id));
+  }
   const source = await readFile(join(next.dataDirectory('n1'), 'archive-source'), 'utf8');
   assert.match(source, literally(s3.endpoint));
   assert.doesNotMatch(source, literally(String(s3.readOnlyEnv.AWS_SECRET_ACCESS_KEY)));

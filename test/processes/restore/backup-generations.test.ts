@@ -25,7 +25,16 @@ test('a save after compaction keeps the earlier generation and exits 1 once', {
   const restoredOffset = async (main: string, backup: string): Promise<number> => {
     const config = join(directory, `${++restores}.yaml`);
     await writeFile(config, (await readFile(cluster.configFile('n1'), 'utf8')).replace('data: data', `data: data-${restores}`));
-    const { status, stdout, stderr } = run(main, 'restore', backup, '--config', config, '-o', 'json');
+    const { status, stdout, stderr } = run(
+      main,
+      'restore',
+      backup,
+      ...(main === MAIN ? ['--drill'] : []),
+      '--config',
+      config,
+      '-o',
+      'json',
+    );
     assert.equal(status, 0, stderr);
     return JSON.parse(stdout).partitions[0].lastOffset;
   };
@@ -70,6 +79,7 @@ test('restoring an earlier generation warns that its partitions can end at diffe
     await writeFile(config, JSON.stringify({ node: { id: 'n1', data: generation }, cluster: { partitions: 2, initialMembers } }));
     const { code, err } = await commandInProcess([
       'restore',
+      '--drill',
       resolve('test/fixtures/backup-generations-1', generation),
       '--config',
       config,

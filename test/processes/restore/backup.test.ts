@@ -8,6 +8,7 @@ import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Ledgerline } from '@ledgerline/client';
 import { DevCluster } from '../../../cmd/testkit/dev-cluster.ts';
+import { liftDrill } from '../../support/drill.ts';
 import {
   commandInProcess,
   exitOf,
@@ -156,17 +157,17 @@ test('a backup saved under load is verified and restored into a new cluster', { 
   await context.test('a node cannot be restored where anything is, nor for other limits', async () => {
     const [node] = cluster.nodes();
     assert.ok(node !== undefined);
-    const occupied = await commandInProcess(['restore', backup, '--config', cluster.configFile(node.id)]);
+    const occupied = await commandInProcess(['restore', backup, '--drill', '--config', cluster.configFile(node.id)]);
     assert.equal(occupied.code, 1, occupied.err);
     assert.match(occupied.err, /NOT_EMPTY/);
     // The target directory contains only a key index from a different history.
     const [stale, staleConfig] = [join(directory, 'stale'), join(directory, 'stale.yaml')];
     await cp(join(process.cwd(), 'test/fixtures/key-runs-1/migrated'), join(stale, 'key-index'), { recursive: true });
     await writeFile(staleConfig, (await readFile(cluster.configFile(node.id), 'utf8')).replace(/data: .*/, `data: ${stale}`));
-    assert.match((await commandInProcess(['restore', backup, '--config', staleConfig])).err, /NOT_EMPTY.*the data of a node/);
+    assert.match((await commandInProcess(['restore', backup, '--drill', '--config', staleConfig])).err, /NOT_EMPTY.*the data of a node/);
     const config = join(directory, 'other.yaml');
     await writeFile(config, `${await readFile(cluster.configFile(node.id), 'utf8')}\n`.replace('partitions: 1', 'partitions: 2'));
-    const other = await commandInProcess(['restore', backup, '--config', config]);
+    const other = await commandInProcess(['restore', backup, '--drill', '--config', config]);
     assert.equal(other.code, 2, other.err);
     assert.match(other.err, /cluster\.partitions is 2, and 1 in the backup/);
   });
@@ -176,8 +177,17 @@ test('a backup saved under load is verified and restored into a new cluster', { 
 
   await context.test('a node that was restored from another backup is named and keeps the cluster from forming', async () => {
     for (const id of ['n1', 'n2', 'n3']) {
-      const restored = await commandInProcess(['restore', id === 'n3' ? older : backup, '--config', next.configFile(id), '-o', 'json']);
+      const restored = await commandInProcess([
+        'restore',
+        id === 'n3' ? older : backup,
+        '--drill',
+        '--config',
+        next.configFile(id),
+        '-o',
+        'json',
+      ]);
       assert.equal(restored.code, 0, restored.err);
+      await liftDrill(next.dataDirectory(id));
       next.startNode(id);
     }
     await until('n1 says why', async () => /n3.*restoredFrom/.test(await readFile(next.logFile('n1'), 'utf8')));
@@ -186,7 +196,8 @@ test('a backup saved under load is verified and restored into a new cluster', { 
   });
 
   await context.test('all alike, they form a new cluster that knows everything that was acknowledged', async () => {
-    assert.equal((await commandInProcess(['restore', backup, '--config', next.configFile('n3')])).code, 0);
+    assert.equal((await commandInProcess(['restore', backup, '--drill', '--config', next.configFile('n3')])).code, 0);
+    await liftDrill(next.dataDirectory('n3'));
     next.startNode('n3');
     await ready(next, { everyNode: true });
     await using restored = await Ledgerline.connect(next.url, { deadlineMs: READY_MS });

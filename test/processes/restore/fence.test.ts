@@ -8,6 +8,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { Ledgerline } from '@ledgerline/client';
 import { DevCluster, type DevClusterOptions } from '../../../cmd/testkit/dev-cluster.ts';
+import { drillUnlessReplacing, liftDrill } from '../../support/drill.ts';
 import { needs } from '../../support/prerequisites.ts';
 import { Cleanups, commandInProcess, READY_MS, ready, startCluster, temporaryDirectory, until } from '../../support/processes.ts';
 import { releasedVersion } from '../../support/released.ts';
@@ -48,7 +49,9 @@ async function succeeds(words: readonly string[], options?: Options): Promise<st
 }
 
 async function restore(cluster: DevCluster, words: readonly string[], options?: Options) {
-  return JSON.parse(await succeeds(['restore', ...words, '--config', cluster.configFile('n1'), '-o', 'json'], options));
+  return JSON.parse(
+    await succeeds(['restore', ...words, ...drillUnlessReplacing(words), '--config', cluster.configFile('n1'), '-o', 'json'], options),
+  );
 }
 
 function abandon(old: DevCluster, words: readonly string[] = [], options?: Options) {
@@ -122,6 +125,7 @@ test('backups fence their cluster beside a running drill, and in two restores in
   const ledger = await start(old);
   await archived(ledger, (await write(ledger, 'first')).offset);
   await restore(drill, [urlOf('old')]);
+  await liftDrill(drill.dataDirectory('n1'));
   const rehearsal = await start(drill);
   await write(ledger, 'during the drill');
   for (const key of ['a', 'b']) await write(rehearsal, key);

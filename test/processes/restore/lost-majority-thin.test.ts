@@ -7,6 +7,7 @@ import { test } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import { Ledgerline } from '@ledgerline/client';
 import { DevCluster } from '../../../cmd/testkit/dev-cluster.ts';
+import { liftDrill } from '../../support/drill.ts';
 import { filesOf } from '../../support/file-damage.ts';
 import { commandInProcess, leaderOf, READY_MS, ready, startCluster, temporaryDirectory, until } from '../../support/processes.ts';
 
@@ -85,7 +86,8 @@ test('a cluster restored from one node with only thin snapshots commits no key t
 
   const next = await DevCluster.prepare({ directory: join(directory, 'next'), nodes: 1, partitions: 1, basePort: 0 });
   try {
-    await succeeds('restore', backup, '--config', next.configFile('n1'));
+    await succeeds('restore', backup, '--drill', '--config', next.configFile('n1'));
+    await liftDrill(next.dataDirectory('n1'));
     next.startNode('n1');
     await ready(next, { everyNode: true });
     await using restored = await Ledgerline.connect(next.url, TIMEOUTS);

@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { Ledgerline } from '@ledgerline/client';
 import { DevCluster } from '../../../cmd/testkit/dev-cluster.ts';
+import { drillUnlessReplacing, liftDrill } from '../../support/drill.ts';
 import { type CleanupScope, commandsOf, READY_MS, ready, startCluster, temporaryDirectory } from '../../support/processes.ts';
 
 const addressOf = ({ url }: DevCluster): string => url.replace('ledgerline://', '');
@@ -32,7 +33,15 @@ async function oldAndRestored(context: TestContext, ...flags: string[]) {
   await commandsOf(old).json('backup', 'save', join(directory, 'backup'));
   const next = await DevCluster.prepare({ nodes: 1, partitions: 1, basePort: 0, directory: join(directory, 'next') });
   context.after(() => next.stop('SIGKILL'));
-  await commandsOf(next).json('restore', join(directory, 'backup'), '--config', next.configFile('n1'), ...flags);
+  await commandsOf(next).json(
+    'restore',
+    join(directory, 'backup'),
+    '--config',
+    next.configFile('n1'),
+    ...drillUnlessReplacing(flags),
+    ...flags,
+  );
+  await liftDrill(next.dataDirectory('n1'));
   next.startNode('n1');
   await ready(next);
   const [oldId, nextId] = [await joined([addressOf(old)]), await joined([addressOf(next)])];
@@ -56,7 +65,7 @@ test('a client joins the restored cluster, although the replaced one responds fi
   assert.equal(await joined([addressOf(old), silent]), oldId);
 });
 
-test('a drill does not take a client from its source', async (context) => {
+test('a restore without a pause does not take a client from its source', async (context) => {
   const { old, next, oldId } = await oldAndRestored(context);
   assert.equal(await joined([addressOf(old), await delayed(context, next, 500)]), oldId);
 });

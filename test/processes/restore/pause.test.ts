@@ -27,7 +27,7 @@ async function worldOf(context: TestContext) {
   await ledger.accounts().grant({ key: 'grant', name: 'shop', keyPrefix: 'shop:', read: ['ann'] });
   assert.deepEqual(await commandsOf(source).json('resume'), { resumed: [] });
   assert.equal(await ledger.committedOffset(), 2);
-  /** Only n1 gets the pause. */
+  /** Only n1 is a recovery. */
   const restore = async (from: DevCluster, options: Partial<DevClusterOptions> = {}): Promise<DevCluster> => {
     const directory = await temporaryDirectory(cleanups);
     const backup = join(directory, 'backup');
@@ -48,7 +48,7 @@ async function worldOf(context: TestContext) {
         backup,
         '--config',
         cluster.configFile(id),
-        ...(id === 'n1' ? ['--replace'] : []),
+        id === 'n1' ? '--replace' : '--drill',
       ]);
       assert.equal(code, 0, err);
     }
@@ -96,7 +96,7 @@ test('commands and gateways show the pause, and every restore needs its own resu
   const mixed = await restore(second, { nodes: 2 });
   for (const id of mixed.ids()) mixed.startNode(id);
   await until('the nodes report why they wait', async () =>
-    /was restored with(out)? the pause/.test((await commandsOf(mixed).run('status', '--timeout', '1s')).err),
+    /has another kind of restore/.test((await commandsOf(mixed).run('status', '--timeout', '1s')).err),
   );
 });
 

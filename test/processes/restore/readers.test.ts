@@ -11,6 +11,7 @@ import { postgresStore } from '@ledgerline/client/postgres';
 import { sqliteStore } from '@ledgerline/client/sqlite';
 import { DevCluster, type DevClusterOptions } from '../../../cmd/testkit/dev-cluster.ts';
 import { listOf } from '../../support/account-history.ts';
+import { liftDrill } from '../../support/drill.ts';
 import { startGateway } from '../../support/gateway.ts';
 import { TestPostgres } from '../../support/postgres.ts';
 import { needs } from '../../support/prerequisites.ts';
@@ -50,7 +51,10 @@ async function site(context: TestContext) {
   const start = async (name: string, source: readonly string[], options: Partial<DevClusterOptions> & { readonly by?: string } = {}) => {
     const cluster = await DevCluster.prepare({ directory: path(name), nodes: 1, partitions: 2, basePort: 0, ...options });
     scope.after(() => cluster.stop('SIGKILL'));
-    if (source.length > 0) await run(['restore', ...source, '--config', cluster.configFile('n1')], options.by);
+    if (source.length > 0) {
+      await run(['restore', ...source, ...(options.by === undefined ? ['--drill'] : []), '--config', cluster.configFile('n1')], options.by);
+      await liftDrill(cluster.dataDirectory('n1'));
+    }
     cluster.startNode('n1');
     await ready(cluster);
     return { cluster, ledger: await connect(cluster), scoped: await connect(cluster, SCOPED) };

@@ -8,6 +8,7 @@ import { pathToFileURL } from 'node:url';
 import { Ledgerline, type SubmitReceipt } from '@ledgerline/client';
 import { memoryStore } from '@ledgerline/client/memory';
 import { DevCluster } from '../../../cmd/testkit/dev-cluster.ts';
+import { drillUnlessReplacing, liftDrill } from '../../support/drill.ts';
 import { blockIn, commandsIn, Page, readPage } from '../../support/page.ts';
 import { commandInProcess, READY_MS, ready, startCluster, temporaryDirectory, until, variablesFor } from '../../support/processes.ts';
 
@@ -119,7 +120,7 @@ test('point-in-time recovery excludes exactly the bad transactions', { timeout: 
     const time = new Date((await ledger.get(late.offset))?.timestamp ?? 0).toISOString();
     const offset = await ledger.offsetAt(new Date(time));
     const other = await DevCluster.prepare({ directory: join(directory, 'other'), nodes: 1, partitions: 1, basePort: 0 });
-    const words = ['restore', backup, '--config', other.configFile('n1')];
+    const words = ['restore', backup, '--drill', '--config', other.configFile('n1')];
     const refused = await commandInProcess([...words, '--until', 'now']);
     assert.equal(refused.code, 1, refused.err);
     assert.match(refused.err, /NOT_IN_BACKUP/);
@@ -181,8 +182,16 @@ test('grants survive snapshots and restores, and a restore warns of the changes 
   const restore = async (source: string, ...flags: string[]) => {
     const next = await DevCluster.prepare({ directory: join(directory, `next-${restores++}`), nodes: 1, partitions: 1, basePort: 0 });
     context.after(() => next.stop('SIGKILL'));
-    const { code, err } = await commandInProcess(['restore', source, '--config', next.configFile('n1'), ...flags]);
+    const { code, err } = await commandInProcess([
+      'restore',
+      source,
+      ...drillUnlessReplacing(flags),
+      '--config',
+      next.configFile('n1'),
+      ...flags,
+    ]);
     assert.equal(code, 0, err);
+    await liftDrill(next.dataDirectory('n1'));
     return { next, undone: /WARNING: the changes (.*)\. Repeat/.exec(err)?.[1] };
   };
   const grantsOf = async (next: DevCluster): Promise<string[]> => {

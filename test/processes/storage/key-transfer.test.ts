@@ -15,6 +15,7 @@ import { RunDirectory, runName } from '../../../log/keys/run-directory.ts';
 import { NO_TRANSFER, readManifest, writeManifest } from '../../../log/keys/run-manifest.ts';
 import { collect } from '../../support/account-journal.ts';
 import { metricsAddress } from '../../support/alerts.ts';
+import { liftDrill } from '../../support/drill.ts';
 import { countLogged, linesSinceStart } from '../../support/file-damage.ts';
 import { runOptions } from '../../support/key-runs.ts';
 import { needs } from '../../support/prerequisites.ts';
@@ -116,7 +117,8 @@ async function fetchedBytes(id: string, partition: number): Promise<number> {
 async function checkRestore(backup: string): Promise<void> {
   const next = await DevCluster.prepare({ directory: await temporaryDirectory(cleanups), nodes: 1, partitions: 2, basePort: 0 });
   try {
-    await run(['restore', backup, '--config', next.configFile('n1')]);
+    await run(['restore', backup, '--drill', '--config', next.configFile('n1')]);
+    await liftDrill(next.dataDirectory('n1'));
     next.startNode('n1');
     await ready(next);
     await using restored = await connect(next);

@@ -76,7 +76,7 @@ test('system files do not stop a node, its archive, a backup or a restore, and a
   );
   await addSystemFiles(join(directory, 'new', 'key-index', 'runs'));
   await addSystemFiles(join(directory, 'new'));
-  await succeeds('restore', backup, '--config', config);
+  await succeeds('restore', backup, '--drill', '--config', config);
   for (const name of [...FILES, ...DIRECTORIES]) assert.ok(existsSync(join(data, 'partition-0001', name)), name);
 });
 

@@ -8,6 +8,7 @@ import { type TestContext, test } from 'node:test';
 import { Ledgerline } from '@ledgerline/client';
 import { DevCluster } from '../../../cmd/testkit/dev-cluster.ts';
 import { listOf } from '../../support/account-history.ts';
+import { liftDrill } from '../../support/drill.ts';
 import { linesSinceStart } from '../../support/file-damage.ts';
 import { needs } from '../../support/prerequisites.ts';
 import {
@@ -277,8 +278,9 @@ async function restored(context: TestContext, backup: string, restore?: (config:
   const cluster = await DevCluster.prepare({ nodes: 1, partitions: 1, basePort: 0, directory: await temporaryDirectory(cleanups) });
   cleanups.after(() => cluster.stop('SIGKILL'));
   if (restore === undefined) {
-    const { code, err } = await commandInProcess(['restore', backup, '--config', cluster.configFile('n1')]);
+    const { code, err } = await commandInProcess(['restore', backup, '--drill', '--config', cluster.configFile('n1')]);
     assert.equal(code, 0, err);
+    await liftDrill(cluster.dataDirectory('n1'));
   } else await restore(cluster.configFile('n1'));
   cluster.startNode('n1');
   return connect(cluster);

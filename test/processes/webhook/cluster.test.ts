@@ -9,6 +9,7 @@ import { issue } from '../../../cmd/shared/authority.ts';
 import { DevCluster, freePorts } from '../../../cmd/testkit/dev-cluster.ts';
 import { tlsFilesOf } from '../../../cmd/testkit/dev-tls.ts';
 import { WebhookEvent } from '../../../rpc/http/webhook-event.ts';
+import { liftDrill } from '../../support/drill.ts';
 import { MirrorDatabase } from '../../support/mirror.ts';
 import { blockIn } from '../../support/page.ts';
 import { TestPostgres } from '../../support/postgres.ts';
@@ -27,7 +28,10 @@ async function startSite(backup?: string) {
   const storage = { retention: 'snapshot' };
   const cluster = await DevCluster.prepare({ directory, nodes: 1, partitions: 2, basePort: 0, isTls: true, storage });
   cleanups.after(() => cluster.stop('SIGKILL'));
-  if (backup !== undefined) await commandsOf(cluster).json('restore', backup, '--config', cluster.configFile('n1'));
+  if (backup !== undefined) {
+    await commandsOf(cluster).json('restore', backup, '--drill', '--config', cluster.configFile('n1'));
+    await liftDrill(cluster.dataDirectory('n1'));
+  }
   cluster.startNode('n1');
   for (const [name, role] of [
     ['shop', 'scoped'],

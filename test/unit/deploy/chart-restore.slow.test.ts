@@ -59,7 +59,7 @@ describe('a restore with the chart', { skip: needs('Helm') }, () => {
   test('runs only the reconcile gateway and rewinding mirrors during the pause, and no feed in a drill', () => {
     assert.equal(running({ restore }), 'mirror-books reconcile');
     assert.equal(running({ restore, gateway: { replicas: 0 } }), 'mirror-books reconcile');
-    assert.equal(running({ restore: { ...restore, paused: false } }), '');
+    assert.equal(running({ restore: { ...restore, paused: false } }), 'mirror-books reconcile');
     assert.equal(
       running({ restore: { ...restore, reconciled: true } }),
       'gateway mirror-books mirror-plain publisher-events webhook-orders',
@@ -94,10 +94,16 @@ describe('a restore with the chart', { skip: needs('Helm') }, () => {
       assert.throws(() => render({ image, ...drill, ...values }), message);
   });
 
-  test('passes a flag that an earlier image refuses only with the values that it would ignore', () => {
+  test('gives the pods of a drill, and no others, the URL of a drill', () => {
+    const urlsOf = (values: object) => JSON.stringify(render({ image, ...values })).match(/ledgerline:\/\/[^"\\]+/g) ?? assert.fail();
+    assert.ok(urlsOf(drill).every((url) => url.endsWith(':7401?drill=true')));
+    assert.ok(urlsOf({ archive, restore }).every((url) => url.endsWith(':7401')));
+  });
+
+  test('passes a flag that an earlier image refuses unless a recovery is reconciled', () => {
     const hasFlag = (value: object) =>
-      argsOf(find(render({ image, archive, restore: value }), 'Job/ledger-prepare')).includes('--restore-version=2');
-    assert.deepEqual([restore, { ...drill.restore, paused: false }, { ...restore, paused: false }].map(hasFlag), [true, true, false]);
+      argsOf(find(render({ image, archive, restore: value }), 'Job/ledger-prepare')).includes('--restore-version=3');
+    assert.deepEqual([restore, { ...drill.restore, reconciled: true }, { ...restore, reconciled: true }].map(hasFlag), [true, true, false]);
   });
 
   test('exports a claim that returns during the pause', () => {

@@ -88,7 +88,7 @@ describe('the rendered chart', { skip: needs('Helm') }, () => {
     const restored = render({ ...FULL, restore: RESTORE }, 'restored');
     const mirrors = { books: { ...FULL.mirrors.books, rewind: true } };
     const tls = { replaceCa: { reason: 'leaked', step: 2 } };
-    const paused = render({ ...FULL, mirrors, tls, restore: { ...RESTORE, paused: true } }, 'paused');
+    const paused = render({ ...FULL, mirrors, tls, restore: RESTORE }, 'paused');
     const jwt = render(SIGN_IN, 'jwt');
     releases = { minimal: render(MINIMAL, 'minimal'), full: render(FULL), moved: render(MOVED, 'ledgerline'), restored, jwt, paused };
   });

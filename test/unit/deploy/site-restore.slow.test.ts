@@ -1,4 +1,4 @@
-// Paused restores, drills and new archive keys of a site, on a simulated machine.
+// Restores, drills and new archive keys of a site, on a simulated machine.
 import assert from 'node:assert/strict';
 import { X509Certificate } from 'node:crypto';
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -6,6 +6,8 @@ import { type TestContext, test } from 'node:test';
 import { runAbandonRestore, runInstall, runRestore } from '../../../cmd/cli/deploy/run-deploy.ts';
 import { crlIn } from '../../../cmd/shared/authority.ts';
 import { CommandError } from '../../../cmd/shared/exit.ts';
+import { nodeDisk } from '../../../log/disk/node-disk.ts';
+import { readOrigin, writeRestoredFrom } from '../../../log/identity/backup-markers-file.ts';
 import { TestMachine, testSite } from '../../support/site.ts';
 
 const [NODE, GATEWAY, RECONCILE] = ['ledgerline.service', 'ledgerline-gateway.service', 'ledgerline-reconcile.service'];
@@ -50,10 +52,10 @@ async function setUp(t: TestContext, more: object = {}) {
 
 test('a pause runs the mirror and its own gateway, and ends once, before the other services start', async (t) => {
   const { path, read, machine, describe, install, restore, bootstrap } = await setUp(t, SERVICES);
-  assert.match(await describe({ paused: true }), /resubmit through https:\/\/n1:7402/);
+  assert.match(await describe({}), /resubmit through https:\/\/n1:7402/);
   assert.deepEqual(await restore(), ['health', NODE, RECONCILE, MIRROR]);
   assert.match(read('root/etc/ledgerline-feed/books/environment'), /mirror run --rewind/);
-  await describe({ paused: true });
+  await describe({});
   assert.deepEqual(await install(), []);
   await describe({ reconciled: true });
   await assert.rejects(install(), /has not started/);
@@ -85,17 +87,17 @@ test('a pause runs the mirror and its own gateway, and ends once, before the oth
 test('the gateway of a pause has neither the usual port nor a machine without a node', async (t) => {
   const gateway = { machines: ['edge'], role: 'writer', args: ['--listen', '0.0.0.0:7402', '--max-rate=5'] };
   const { path, read, describe } = await setUp(t, { gateway });
-  await describe({ paused: true });
+  await describe({});
   assert.match(read('site/n1/etc/ledgerline-gateway/environment'), /"--max-rate=5 --reconcile --listen=0.0.0.0:7403"/);
   assert.equal(existsSync(path('site/edge/etc')), false);
 });
 
 test('neither the bundle of an earlier restore nor the removal of restore ends a pause', async (t) => {
   const { path, machine, change, describe, install, restore, bootstrap } = await setUp(t);
-  for (const reconciled of [false, true]) await describe({ paused: true, reconciled });
+  for (const reconciled of [false, true]) await describe({ reconciled });
   await assert.rejects(restore(), /already reconciled/);
   cpSync(path('site/n1'), path('earlier'), { recursive: true });
-  await describe({ paused: true });
+  await describe({});
   await restore();
   bootstrap();
   const statusOf = (paused?: true) => () => ({ isOk: true, output: JSON.stringify({ cluster: 'c', partitions: [{}, { paused }] }) });
@@ -107,26 +109,35 @@ test('neither the bundle of an earlier restore nor the removal of restore ends a
   assert.deepEqual(await install(), []);
 });
 
-test('a restore warns unless it pauses, and cannot change that afterwards', async (t) => {
-  const { describe, install, restore, loseData } = await setUp(t);
-  for (const paused of [true, false]) {
-    loseData();
-    assert.equal((await describe({ paused })).includes('does not pause'), !paused);
-    await restore();
-    await describe({ paused: !paused });
-    await assert.rejects(install(), paused ? /was restored paused/ : /is not paused/);
-  }
+test('a restore pauses whatever its site states, and one that has started without a pause stays valid', async (t) => {
+  const { path, read, describe, install, restore, bootstrap } = await setUp(t);
+  assert.match(await describe({ paused: false }), /restore.paused is set to false, which has no effect/);
+  await restore();
+  const { restoredFrom } = await readOrigin(nodeDisk(), path('root/var/lib/ledgerline'), new Set(['restored-from']));
+  assert.equal(restoredFrom?.isPaused, true);
+  await writeRestoredFrom(nodeDisk(), path('root/var/lib/ledgerline'), { ...restoredFrom, isPaused: false });
+  await assert.rejects(install(), /restored without a pause/);
+  bootstrap();
+  await install();
+  writeFileSync(path('site/n1/bundle.json'), JSON.stringify({ ...JSON.parse(read('site/n1/bundle.json')), version: 1, pause: undefined }));
+  await install();
+  await assert.rejects(restore(), /an earlier version wrote this bundle/);
+  await describe({ reconciled: true });
+  assert.equal((await install()).includes('resume'), false);
 });
 
 test('a drill records no ancestor, starts no feed, and never becomes production', async (t) => {
-  const { path, read, change, describe, install, restore, abandon } = await setUp(t, SERVICES);
+  const { path, read, change, describe, install, restore, abandon, bootstrap } = await setUp(t, SERVICES);
   await describe({ drill: true });
-  assert.equal(JSON.parse(read('site/n1/bundle.json')).version, 2);
+  assert.equal(JSON.parse(read('site/n1/bundle.json')).version, 3);
+  assert.match(read('site/operator.env'), /LEDGERLINE_URL=.*\?drill=true/);
   await assert.rejects(restore(['none']), /discards nothing/);
   await restore();
   assert.equal(existsSync(path('root/var/lib/ledgerline-bootstrap/record.json')), false);
+  assert.match(read('root/var/lib/ledgerline/restored-from'), /^ledgerline restored-from 3/);
+  bootstrap();
   await describe({ drill: true, reconciled: true });
-  assert.deepEqual(await install(), [GATEWAY]);
+  assert.deepEqual(await install(), ['resume', GATEWAY]);
   await assert.rejects(abandon(), /replaced no cluster/);
   for (const output of [await change({}, 2), await describe({}, 2)]) assert.match(output, /cannot become production/);
 });
@@ -174,35 +185,10 @@ test('a new archive key needs a new location and a restart, and the old one stay
   assert.deepEqual(installed(), [old, next]);
 });
 
-test('restore.sh marks nothing if its data directory has another restore', async (t) => {
-  const { path, machine, describe, restore, loseData } = await setUp(t);
-  const record = path('root/var/lib/ledgerline-bootstrap/record.json');
-  for (const paused of [true, false]) {
-    loseData();
-    await describe({ paused });
-    await restore();
-    machine.active.clear();
-    if (paused) await restore();
-    machine.active.clear();
-    rmSync(record);
-    await describe({ paused: !paused });
-    await assert.rejects(restore());
-    assert.equal(existsSync(record), false);
-  }
-});
-
-test('without a pause, restore.sh accepts a new archive with other files', async (t) => {
-  const { path, change, restore } = await setUp(t);
-  mkdirSync(path('next'));
-  writeFileSync(path('next/notes'), '');
-  await change({ archive: { url: `file://${path('next')}` }, restore: { from: path('backup'), fenced: true } });
-  assert.ok((await restore()).includes(NODE));
-});
-
 test('restore.sh reports that it could not fence the old cluster', async (t) => {
   const { machine, describe, restore } = await setUp(t);
   const { mock } = t.mock.method(machine, 'report');
-  await describe({ paused: true });
+  await describe({});
   await restore();
   assert.match(mock.calls.flatMap((call) => call.arguments).join(), /The old cluster is not fenced/);
 });

@@ -7,6 +7,7 @@ import { test } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import { stringify } from 'yaml';
 import { emptyBase } from '../../../../log/format/log-end.ts';
+import { drillUnlessReplacing } from '../../../support/drill.ts';
 import { literally } from '../../../support/literally.ts';
 import { commandInProcess } from '../../../support/processes.ts';
 import { chunkName, emptyArchive, regularArchive, type SavedArchive, snapshotName } from '../../log/archive/restore/saved-archive.ts';
@@ -27,7 +28,16 @@ async function restore(
     file,
     stringify({ node: { id: 'n1', data }, cluster: { partitions: saved.cluster.partitions, initialMembers }, archive, storage }),
   );
-  const { code, out, err } = await commandInProcess(['restore', from, '--config', file, '-o', 'json', ...flags]);
+  const { code, out, err } = await commandInProcess([
+    'restore',
+    from,
+    ...drillUnlessReplacing(flags),
+    '--config',
+    file,
+    '-o',
+    'json',
+    ...flags,
+  ]);
   return { code, err, json: code === 0 ? JSON.parse(out) : undefined };
 }
 

@@ -16,14 +16,14 @@ export async function bundlesEntry(world: World, scope: TestContext): Promise<En
   return {
     ...{ reset, ancestors },
     supports: () => true,
-    async restore({ from, archive, isDrill, isPaused, to, until, discard = [], cluster }, surroundings) {
+    async restore({ from, archive, isDrill, paused, to, until, discard = [], cluster }, surroundings) {
       const directory = isDrill ? drill : production;
       const [file, out] = [join(directory, 'site.yaml'), join(directory, 'site')];
       const site = {
         hosts: [NODE],
         archive: archive === undefined ? { enabled: false } : { url: archive, keyFile: world.path('archive.key') },
         config: { cluster },
-        restore: { from, fenced: !isDrill, drill: isDrill, paused: isPaused },
+        restore: { from, fenced: !isDrill, drill: isDrill, paused },
       };
       await writeFile(file, JSON.stringify(site));
       const { code, err } = await commandInProcess(['deploy', 'init', file, '--out', out, '--output', 'json']);

@@ -1,5 +1,5 @@
 // The table of restore cases, in the order of the five steps in docs/internals/restores.md ("The fence"). Unless a case
-// states otherwise, it is a paused recovery from the old archive, `archive`, into the empty location `next`.
+// states otherwise, it is a recovery from the old archive, `archive`, into the empty location `next`.
 import assert from 'node:assert/strict';
 import { chmod, mkdir, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { nodeDisk } from '../../../../log/disk/node-disk.ts';
@@ -54,9 +54,9 @@ export interface Case extends Run {
 const UNCHANGED = { error: undefined, marks: {}, isRecorded: false, data: 'untouched', waitedSeconds: 0 };
 const MARKED = { marks: { archive: 'next' }, isRecorded: true, data: 'untouched' };
 const RESTORED: Outcome = { ...MARKED, error: undefined, data: 'offset 4, paused', waitedSeconds: 17 };
-const DRILLED: Outcome = { ...UNCHANGED, data: 'offset 4' };
+const DRILLED: Outcome = { ...UNCHANGED, data: 'offset 4, paused, drill' };
 const LOCK = `${DATA}/key-index/LOCK`;
-const DRILL = { isDrill: true, isPaused: false };
+const DRILL = { isDrill: true };
 const OUTDATED = /^USAGE: the source may lack transactions, because the ledger continued in /;
 
 const OTHER_RESTORE = /^USAGE: another restore has marked the source, with the archive.url /;
@@ -90,7 +90,7 @@ function sources({ path, url, flip, pay, write, backupSegment }: World): Case[] 
     { name: 'an archive is restored paused, after the old cluster is fenced', expected: RESTORED },
     { name: 'a backup is restored paused, after its archive is marked', request: { from: path('backup') }, expected: RESTORED },
     { name: 'the URL of the source may end with a slash', request: { from: `${url('archive')}/` }, expected: RESTORED },
-    { name: 'a recovery without a pause still fences', request: { isPaused: false }, expected: { ...RESTORED, data: 'offset 4' } },
+    { name: 'a recovery pauses although its settings decline that', request: { paused: false }, expected: RESTORED },
     {
       name: 'a source that does not exist marks nothing',
       request: { from: url('typo') },
@@ -283,15 +283,9 @@ function newArchives({ path, url, write, addSuccessor }: World): Case[] {
       differences: { bundles: released('a bundle sets archive.mustExist', refused(/^DEPLOY: .*cannot be used/)) },
     },
     {
-      name: 'other files in archive.url stop a paused recovery',
+      name: 'other files in archive.url stop a recovery',
       arrange: () => write('next/notes'),
       expected: refused(/^USAGE: a restore needs an unused archive.url.*holds notes/),
-    },
-    {
-      name: 'without a pause, other files in archive.url only cause a warning',
-      request: { isPaused: false },
-      arrange: () => write('next/notes'),
-      expected: { ...RESTORED, data: 'offset 4', output: /WARNING: .*holds notes/ },
     },
     {
       name: 'a new cluster without an archive is named as none',
@@ -503,7 +497,7 @@ function repeats({ path, url, pay }: World): Case[] {
       differences: { chart: fencedOnce({ waitedSeconds: 0 }) },
     },
     {
-      name: 'a complete paused restore can be repeated',
+      name: 'a complete restore can be repeated',
       arrange: async (restore) => assert.equal(await restore(), undefined),
       expected: { ...RESTORED, data: 'untouched' },
       differences: { chart: fencedOnce({ waitedSeconds: 0 }) },
@@ -519,14 +513,13 @@ function repeats({ path, url, pay }: World): Case[] {
 
 function drills({ path, url, write, addSuccessor, setNotice }: World): Case[] {
   return [
-    { name: 'a drill neither marks, waits nor pauses', request: DRILL, expected: DRILLED },
+    { name: 'a drill pauses, but neither marks nor waits', request: DRILL, expected: DRILLED },
     { name: 'the drill of a backup marks nothing', request: { ...DRILL, from: path('backup') }, expected: DRILLED },
-    { name: 'a paused drill marks nothing', request: { isDrill: true }, expected: { ...DRILLED, data: 'offset 4, paused' } },
     {
-      name: 'a paused drill accepts other files in archive.url',
-      request: { isDrill: true },
-      arrange: () => write('next/notes'),
-      expected: { ...DRILLED, data: 'offset 4, paused' },
+      name: 'a complete drill can be repeated',
+      request: DRILL,
+      arrange: async (restore) => assert.equal(await restore({ request: DRILL }), undefined),
+      expected: { ...DRILLED, data: 'untouched' },
     },
     { name: 'a drill needs no archive.url', request: { ...DRILL, archive: undefined }, expected: DRILLED },
     { name: 'a drill accepts other files in archive.url', request: DRILL, arrange: () => write('next/notes'), expected: DRILLED },

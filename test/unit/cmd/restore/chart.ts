@@ -29,14 +29,14 @@ export async function chartEntry(world: World, scope: TestContext): Promise<Entr
       if (data !== undefined) objects.set('configmaps/old-bootstrap', { metadata: { name: 'old-bootstrap', labels: RECORD_LABELS }, data });
     },
     ancestors: async () => objects.get(`configmaps/${name}-bootstrap`)?.data?.ancestors,
-    async restore({ from, archive, isDrill, isPaused, to, until, discard, cluster }, surroundings) {
+    async restore({ from, archive, isDrill, paused, to, until, discard, cluster }, surroundings) {
       const context = { ...surroundings, env: {}, isTerminal: false };
       const output = workContextOf(context);
       const settings = {
         cluster: { places: { first: 1, peer: '127.0.0.1:100{n}', client: '127.0.0.1:200{n}' }, ...cluster },
         archive: archive && { url: archive },
       };
-      const value = JSON.stringify({ release: 'old', from, to, until, discard, drill: isDrill, paused: isPaused });
+      const value = JSON.stringify({ release: 'old', from, to, until, discard, drill: isDrill, paused });
       await mkdir(world.path(DATA), { recursive: true });
       try {
         // The hook has no volume.

@@ -7,8 +7,7 @@ export function commandEntry(world: World, flags: readonly string[] = []): Entry
   const { file, reset, ancestors } = recordFileOf(world);
   return {
     ...{ reset, ancestors },
-    // --replace both fences and pauses.
-    supports: ({ isDrill, isPaused }) => isDrill !== isPaused,
+    supports: ({ paused }) => paused === undefined,
     async restore({ from, archive, isDrill, to, until, discard = [], cluster }, surroundings) {
       const config = {
         node: { id: NODE, data: world.path(DATA) },
@@ -18,7 +17,7 @@ export function commandEntry(world: World, flags: readonly string[] = []): Entry
       await world.write('node.yaml', JSON.stringify(config));
       const words = [
         ...['restore', from, '--config', world.path('node.yaml'), '--output', 'json', ...flags],
-        ...(isDrill ? [] : ['--replace']),
+        isDrill ? '--drill' : '--replace',
         ...(to === undefined ? [] : ['--to', to]),
         ...(until === undefined ? [] : ['--until', until]),
         ...discard.flatMap((url) => ['--discard', url]),

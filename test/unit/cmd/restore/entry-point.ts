@@ -10,7 +10,8 @@ export interface Request {
   /** The new archive.url. */
   readonly archive: string | undefined;
   readonly isDrill: boolean;
-  readonly isPaused: boolean;
+  /** The retired setting of the installers. */
+  readonly paused?: boolean;
   readonly to?: string;
   readonly until?: string;
   readonly discard?: readonly string[];

@@ -53,7 +53,7 @@ async function restoredSource({ directory }: SavedArchive, flags: readonly strin
   const file = join(directory, 'new.yaml');
   const initialMembers = [{ id: NODE, peer: '127.0.0.1:1', client: '127.0.0.1:2' }];
   await writeFile(file, stringify({ node: { id: NODE, data: 'new' }, cluster: { partitions: 1, initialMembers } }));
-  const { code, err } = await commandInProcess(['restore', join(directory, 'left'), '--config', file, ...flags]);
+  const { code, err } = await commandInProcess(['restore', join(directory, 'left'), '--drill', '--config', file, ...flags]);
   assert.equal(code, 0, err);
   return readArchiveSource(nodeDisk(), join(directory, 'new'), new Set([ARCHIVE_SOURCE_FILE]));
 }

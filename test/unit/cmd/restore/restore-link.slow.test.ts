@@ -48,7 +48,7 @@ async function restore({ directory }: SavedArchive, { flags = [] as string[], se
   await rm(data, { recursive: true, force: true });
   const initialMembers = [{ id: 'n1', peer: '127.0.0.1:1', client: '127.0.0.1:2' }];
   await writeFile(file, stringify({ node: { id: 'n1', data }, cluster: { initialMembers }, ...sections }));
-  const { code, err } = await commandInProcess(['restore', join(directory, 'backup'), '--config', file, ...flags], { env });
+  const { code, err } = await commandInProcess(['restore', join(directory, 'backup'), '--drill', '--config', file, ...flags], { env });
   assert.equal(code, 0, err);
   const { source } = await readRecordedArchives(nodeDisk(), data, new Set(await nodeDisk().list(data)));
   return { source, warning: /cannot read .*/.exec(err)?.[0] ?? '' };

@@ -16,6 +16,7 @@ import { nodeDisk } from '../../../../log/disk/node-disk.ts';
 import { emptyBase } from '../../../../log/format/log-end.ts';
 import { writeRestoredFrom } from '../../../../log/identity/backup-markers-file.ts';
 import { clusterIdOf, writeGenesis } from '../../../../log/identity/genesis-file.ts';
+import { drillUnlessReplacing } from '../../../support/drill.ts';
 import { command, commandInProcess } from '../../../support/processes.ts';
 import { chunkName, regularArchive } from '../../log/archive/restore/saved-archive.ts';
 import { CLUSTER, commit, FakeCluster } from '../../log/backup/fake-cluster.ts';
@@ -41,7 +42,10 @@ async function siteOf(scope: TestContext, options: Omit<Parameters<typeof regula
       waitedMs += ms;
       await onWait?.(waitedMs);
     };
-    return { ...(await commandInProcess(['restore', ...words, '--config', path(`${id}.yaml`)], { sleep })), waitedMs };
+    return {
+      ...(await commandInProcess(['restore', ...words, ...drillUnlessReplacing(words), '--config', path(`${id}.yaml`)], { sleep })),
+      waitedMs,
+    };
   };
   return {
     ...{ saved, path, urlOf, from, restore },
@@ -99,7 +103,7 @@ test('every node is restored paused and waits for the fence, in parallel or late
   assert.equal(await markIn(from), urlOf('next'));
   assert.equal(existsSync(path('next')), false);
   const { out, err } = await restore([from, '--replace']);
-  assert.match(err + out, /0\.7\.0 or later for good.*is fenced.*ledgerline reconcile.*ledgerline resume.*Restart the services/s);
+  assert.match(err + out, /is fenced.*ledgerline reconcile.*ledgerline resume.*Restart the services/s);
 });
 
 test('a drill neither fences nor pauses, before or after a real restore', async (scope) => {

@@ -15,7 +15,7 @@ import type { EntryName, EntryPoint, Request } from './entry-point.ts';
 import { buildWorld, DATA, dataFilesOf, describeData, entriesOf, type World } from './world.ts';
 
 function requestOf({ url }: World, { request }: Run): Request {
-  return { from: url('archive'), archive: url('next'), isDrill: false, isPaused: true, ...request };
+  return { from: url('archive'), archive: url('next'), isDrill: false, ...request };
 }
 
 async function observe(world: World, entry: EntryPoint, run: Run) {
@@ -99,7 +99,7 @@ test('--dry-run refuses what the command refuses before its wait, and changes no
       const isRefused = expected.error !== undefined && expected.waitedSeconds === 0;
       const refusal = isRefused ? ((await observe(world, entry, one)).error ?? 'a refusal') : undefined;
       assert.equal(error?.replace(/probe-\w+/, ''), refusal?.replace(/probe-\w+/, ''));
-      if (!isRefused) assert.match(output, new RegExp(`"dryRun": ?true.*"paused": ?${!one.request?.isDrill}`, 's'));
+      if (!isRefused) assert.match(output, new RegExp(`"dryRun": ?true.*"paused": ?true.*"drill": ?${one.request?.isDrill === true}`, 's'));
     });
   }
 });

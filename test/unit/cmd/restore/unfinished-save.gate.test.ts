@@ -30,7 +30,7 @@ function readersOf({ directory, cluster }: SavedArchive, source: string) {
         file,
         JSON.stringify({ node: { id: 'n1', data: randomUUID() }, cluster: { partitions: cluster.partitions, initialMembers } }),
       );
-      return run(['restore', source, '--config', file, ...flags]);
+      return run(['restore', source, '--drill', '--config', file, ...flags]);
     },
   };
 }

@@ -115,5 +115,5 @@ export async function describeData(world: World): Promise<string> {
   if (!restoredFrom?.isComplete) return 'incomplete';
   const { code, out, err } = await commandInProcess(['log', 'verify', data, '--output', 'json']);
   assert.equal(code, 0, out + err);
-  return `offset ${JSON.parse(out).partitions[0].lastOffset}${restoredFrom.isPaused ? ', paused' : ''}`;
+  return `offset ${JSON.parse(out).partitions[0].lastOffset}${restoredFrom.isPaused ? ', paused' : ''}${restoredFrom.isDrill ? ', drill' : ''}`;
 }

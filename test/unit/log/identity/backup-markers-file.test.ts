@@ -77,7 +77,7 @@ test('a marker is rejected if any bit is flipped or it is truncated', async () =
 
 test('a marker of a later version or with invalid values is rejected despite a valid checksum', async () => {
   for (const [body, code] of [
-    [`ledgerline restored-from 3\nbackup ${DIGEST}\nstate complete\n`, 'VERSION'],
+    [`ledgerline restored-from 4\nbackup ${DIGEST}\nstate complete\n`, 'VERSION'],
     [`ledgerline restored-from 1\nbackup ${DIGEST}\nstate half\n`, 'CORRUPT'],
     ['something else\n', 'CORRUPT'],
   ] as const) {

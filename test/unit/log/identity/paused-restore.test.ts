@@ -1,4 +1,4 @@
-// The marker and the genesis of a paused restore keep their format.
+// The marker and the genesis of a paused restore and of a drill keep their format.
 import assert from 'node:assert/strict';
 import { resolve } from 'node:path';
 import { test } from 'node:test';
@@ -17,6 +17,16 @@ test('the files of a paused restore are read as paused', async () => {
   assert.equal(parseGenesis(text, clusterIdOf).paused, true);
   for (const invalid of [text.replace('true', 'false'), text.replace(/"restoredFrom":"a+",/, '')])
     assert.throws(() => parseGenesis(invalid, clusterIdOf), /paused must be absent/);
+});
+
+test('the files of a drill are read as a paused drill', async () => {
+  const fixture = resolve('test/fixtures/drill-3');
+  const { restoredFrom } = await readOrigin(nodeDisk(), fixture, new Set([RESTORED_FROM_FILE]));
+  assert.deepEqual(restoredFrom, { digest: 'a'.repeat(64), isComplete: true, isPaused: true, isDrill: true });
+  const text = await readGenesis(nodeDisk(), fixture);
+  assert.equal(parseGenesis(text, clusterIdOf).drill, true);
+  for (const invalid of [text.replace('"drill":true', '"drill":false'), text.replace('"paused":true,', '')])
+    assert.throws(() => parseGenesis(invalid, clusterIdOf), /drill must be absent/);
 });
 
 test('the resume key has half of the cluster id', () => {

@@ -341,12 +341,22 @@ test('a pod marks the old cluster, and restores what it uploads during the wait'
   await fill('next-0');
   const { to, report = '' } = (await record('next').read())?.stored ?? {};
   assert.equal(to, '1:6@0');
-  assert.match(report, /is not paused/);
+  assert.match(report, /is paused/);
 });
 
-test('a paused restore is reconciled only after it has started, and with its own values', async (scope) => {
+test('a restore that was recorded without a pause stays valid, whatever its values state about that', async (scope) => {
+  const { prepare, record, from } = await namespaceOf(scope);
+  const request = JSON.stringify({ from, to: [] });
+  await record('next').update(() => recordOf({ state: 'started', cluster: 'second', request }));
+  for (const more of [{}, { paused: false }, { paused: true }, { reconciled: true }])
+    assert.equal(await prepare('next', { from, ...more }), 'started');
+  assert.equal((await record('next').read())?.request, request);
+  assert.equal(await prepare('next'), 'started');
+});
+
+test('a restore is reconciled only after it has started, and with its own values', async (scope) => {
   const { api, objects, prepare, fill, start, record, from } = await namespaceOf(scope);
-  const restore = { from, paused: true };
+  const restore = { from, to: 4 };
   await prepare('next', restore);
   await fill('next-0');
   assert.match((await record('next').read())?.stored.report ?? '', /is paused/);
