@@ -64,7 +64,9 @@ export class HttpBankApi implements BankApi {
   }
 
   open(client: Client, accounts: AccountOpenings, options: CallOptions): Promise<Call> {
-    const request = { method: 'POST', path: '/v1/accounts', body: accounts } as const;
+    const limit = (value: string | null | undefined) => (value === null ? 'none' : value);
+    const body = accounts.map((account) => ({ ...account, min: limit(account.min), max: limit(account.max) }));
+    const request = { method: 'POST', path: '/v1/accounts', body } as const;
     return this.#call(client, { line: { op: 'open', accounts }, request, schema: z.object({}) }, options);
   }
 

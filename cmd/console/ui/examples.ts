@@ -18,7 +18,7 @@ export function curlCommand(path: string, { partition, key, body }: { partition:
 /** Opens two accounts, and makes a payment between them. */
 export function firstPayment(partition: number): string {
   const accounts = [
-    { id: 'bank', asset: 'EUR/2', min: null },
+    { id: 'bank', asset: 'EUR/2', min: 'none' },
     { id: 'alice', asset: 'EUR/2' },
   ];
   return [
