@@ -28,6 +28,7 @@ export interface Credentials {
   readonly certificates: Pick<HttpsPort, 'callerOf'> | undefined;
   /** The caller of every request if the gateway accepts none of them. */
   readonly anonymous: HttpCaller;
+  readonly isInMemory?: boolean | undefined;
 }
 
 /** Without authentication, a caller has the role of the gateway's own certificate. */
@@ -57,13 +58,17 @@ export function prepareCredentials(request: FastifyRequest, { tokens, issuers }:
 }
 
 /**
- * Throws UNAUTHENTICATED, FORBIDDEN if no rule admits a JWT, or UNAVAILABLE if a token cannot be checked. A token takes
- * precedence, even if it is invalid, so that a revoked token cannot fall back to the certificate of a proxy.
+ * Throws UNAUTHENTICATED, FORBIDDEN if no rule admits a JWT or a token would be ignored, or UNAVAILABLE if a token cannot
+ * be checked. A token takes precedence, even if it is invalid, so that a revoked one cannot fall back to a certificate.
  */
-export function authenticate(request: FastifyRequest, { tokens, issuers, certificates, anonymous }: Credentials): HttpCaller {
+export function authenticate(request: FastifyRequest, { tokens, issuers, certificates, anonymous, isInMemory }: Credentials): HttpCaller {
   const bearers = tokens ?? issuers;
-  if (bearers === undefined) checkNoIgnoredToken(request);
-  if (bearers === undefined && certificates === undefined) return anonymous;
+  // The gateway's rights, or those of a proxy's certificate, may be wider than those of the token.
+  if (bearers === undefined && bearerOf(request)?.token.startsWith('llt_')) throw ignoredToken();
+  if (bearers === undefined && certificates === undefined) {
+    if (!isInMemory) checkAnonymous(request);
+    return anonymous;
+  }
   if (request.jwt instanceof Error) throw request.jwt;
   if (issuers !== undefined && request.jwt !== null) return issuers.callerOf(request.jwt);
   const { authorization } = request.headers;
@@ -82,12 +87,22 @@ export function authenticate(request: FastifyRequest, { tokens, issuers, certifi
   return { name: owner.name, role: owner.role === 'node' ? 'admin' : owner.role, certificateIds: encodeIds(owner.path) };
 }
 
-/** Without a check of its token, a caller would get other rights than its own, which may be wider. */
-function checkNoIgnoredToken(request: FastifyRequest): void {
-  if (bearerOf(request)?.token.startsWith('llt_'))
-    throw new Problem('INVALID', 'the request has a token, but this gateway checks none', {
-      hint: 'start the gateway with --tokens, or send no token',
-    });
+const FORWARDING_HEADER = /^(?:forwarded|via|x-forwarded-.*|x-real-ip)$/;
+
+/** Such a caller expects to be identified, and would get the rights of the gateway, which may be wider than its own. */
+function checkAnonymous({ headers }: FastifyRequest): void {
+  if (headers.authorization) throw ignoredToken();
+  const forwarding = Object.keys(headers).find((name) => FORWARDING_HEADER.test(name));
+  if (forwarding === undefined) return;
+  throw new Problem('FORBIDDEN', `a proxy added the header ${forwarding.slice(0, 64)}, but this gateway authenticates nobody`, {
+    refusal: { subject: 'request', advice: 'start the gateway with --behind-tls-proxy and --tokens or --issuers, or call it directly' },
+  });
+}
+
+function ignoredToken(): Problem {
+  return new Problem('FORBIDDEN', 'the request has a token, but this gateway checks none', {
+    refusal: { subject: 'request', advice: 'start the gateway with --tokens or --issuers, or send no Authorization header' },
+  });
 }
 
 function byToken(request: FastifyRequest, tokens: TokenStore | undefined): HttpCaller {

@@ -147,7 +147,13 @@ function createApp(parts: Parts): FastifyInstance {
   const { settings, log, audit, tokens, issuers, https, identity, pool, readiness, connections, closing } = parts;
   const { limits, isBehindProxy } = settings;
   const certificates = settings.https?.clientCa === undefined ? undefined : https;
-  const credentials = { tokens, issuers, certificates, anonymous: settings.testCaller ?? anonymousCaller(identity) };
+  const credentials = {
+    tokens,
+    issuers,
+    certificates,
+    anonymous: settings.testCaller ?? anonymousCaller(identity),
+    isInMemory: settings.isInMemory,
+  };
   identity?.follow(() => {
     credentials.anonymous = anonymousCaller(identity);
   });

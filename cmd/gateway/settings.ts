@@ -56,6 +56,8 @@ export interface ClusterSettings {
 }
 
 export interface GatewaySettings {
+  /** Set by `dev --memory`, which accepts the placeholder token of a service under test. */
+  readonly isInMemory?: boolean;
   /** The caller of every request, in a gateway of `dev --memory`. */
   readonly testCaller?: { readonly name: string; readonly role: 'scoped' };
   readonly cluster: ClusterSettings;

@@ -6,7 +6,6 @@ import { accountTransactionFields, jsonText } from '../formats/transaction-json.
 import { GRANTED_READ } from '../roles.ts';
 import {
   booleanParameter,
-  keyOfUrl,
   keyQuery,
   numberOrTimeParameter,
   pageParameters,
@@ -14,7 +13,7 @@ import {
   tagParameter,
   tagsOf,
 } from './fields.ts';
-import { transactionOfKey } from './key-forms.ts';
+import { keysOf, transactionOfKey } from './key-forms.ts';
 import { partitionOfPlace } from './log-range.ts';
 import { Problem } from './problem.ts';
 import { Page } from './response-json.ts';
@@ -40,9 +39,9 @@ export const ACCOUNT_TRANSACTION_ROUTES: readonly Route[] = [
     query: keyQuery.extend({ partition }),
     responses: json(schemas.AccountTransaction),
     hints: { COMPACTED: 'the key is used, but its transaction is no longer retained: `GET /v1/keys/-?key=KEY` has its outcome' },
-    handle: async (ledger, { params, query, options }) => {
+    handle: async (ledger, { params, query, options, request }) => {
       const accounts = ledger.accounts({ partition: query.partition });
-      const transaction = await transactionOfKey(accounts, keyOfUrl(params.key, query), options);
+      const transaction = await transactionOfKey(accounts, keysOf(params.key, query, request.url), options);
       if (transaction !== undefined) return accountTransactionText(transaction);
       throw new Problem('NOT_FOUND', `partition ${accounts.partition} has no transaction with this key so far`, { hint: NOT_FINAL });
     },

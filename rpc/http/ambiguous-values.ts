@@ -1,30 +1,28 @@
-// Finds the values in a request body that are valid, but that clients often send by mistake: `50.00` is the integer 50,
-// and `"min": null`, which some serializers write for an unset field, removes a limit.
+// Refuses the numbers in a request body that parse as integers, but were not written as such: `50.00` would be 50 of
+// the smallest unit. A parsed body no longer shows the difference.
 import { JSON_STRING } from './json-body.ts';
+import { Problem } from './problem.ts';
 
-export interface Ambiguity {
-  /** Names the field, but not its value, so that it can be logged. */
-  readonly detail: string;
-  readonly hint: string;
-}
+/** The integer fields that are no amounts, and for which `6e4` or `60000.0` has only one meaning. */
+const PLAIN_INTEGERS = ['commitBefore', 'expiresInMs', 'header', 'holdsMax', 'partition', 'seen'];
 
 /** Matches every body with an ambiguous value, and few others. */
-const CANDIDATE = /[:,[]\s*(?:-?\d+[.eE]|null)/;
+const CANDIDATE = /[:,[]\s*-?\d+[.eE]/;
 /**
  * A string, with the colon and the start of a suspect value if it is the name of a member; a bracket; or the point or
  * exponent of a number in a list.
  */
-const TOKENS = new RegExp(String.raw`(${JSON_STRING.source})(?:\s*:\s*(-?\d+[.eE]|null|[{[])?)?|[{}\]]|\d[.eE]`, 'g');
+const TOKENS = new RegExp(String.raw`(${JSON_STRING.source})(?:\s*:\s*(-?\d+[.eE]|[{[])?)?|[{}\]]|\d[.eE]`, 'g');
 
 /** Longer than the name of any field. */
 const NAME_LENGTH_MAX = 32;
 
 /**
- * Returns the first ambiguous value of a body that is valid, except for the items of a batch. `metadata` belongs to the
- * application, and can hold any JSON.
+ * Throws INVALID. The body is valid, except for the items of a batch. `metadata` belongs to the application, and can
+ * hold any JSON.
  */
-export function findAmbiguity(text: string): Ambiguity | undefined {
-  if (!CANDIDATE.test(text)) return undefined;
+export function checkUnambiguous(text: string): void {
+  if (!CANDIDATE.test(text)) return;
   let metadataDepth = 0;
   let isInAmounts = false;
   for (const [token, quotedName, value] of text.matchAll(TOKENS)) {
@@ -35,21 +33,15 @@ export function findAmbiguity(text: string): Ambiguity | undefined {
       const name: string = JSON.parse(quotedName);
       if (value === '{') metadataDepth = name === 'metadata' ? 1 : 0;
       else if (value === '[') isInAmounts = name === 'amounts';
-      else if (value !== 'null' && name.length <= NAME_LENGTH_MAX) return decimalNumber(name);
-      else if (name === 'min' || name === 'max') return nullLimit(name);
+      else if (name.length <= NAME_LENGTH_MAX && !PLAIN_INTEGERS.includes(name)) throw decimalNumber(name);
     } else if (token === ']') isInAmounts = false;
-    else if (isInAmounts && /^\d/.test(token)) return decimalNumber('amounts[]');
+    else if (isInAmounts && /^\d/.test(token)) throw decimalNumber('amounts[]');
   }
-  return undefined;
 }
 
-function nullLimit(name: string): Ambiguity {
-  return { detail: `the field \`${name}\` is null`, hint: 'send "none" for no limit, and omit a field that is not set' };
-}
-
-function decimalNumber(name: string): Ambiguity {
-  return {
-    detail: `the field \`${name}\` is a number with a decimal point or an exponent`,
-    hint: 'send only digits. Amounts are in the smallest unit of the asset: for 50.00 in EUR/2, send "5000"',
-  };
+function decimalNumber(name: string): Problem {
+  const advice = 'send amounts as digits in the smallest unit of the asset, such as "5000" for 50.00 in EUR/2';
+  return new Problem('INVALID', `the field \`${name}\` is a number with a decimal point or an exponent`, {
+    refusal: { subject: 'request', advice },
+  });
 }

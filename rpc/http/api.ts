@@ -3,7 +3,6 @@
 import type { Server } from 'node:http';
 import type { ServerOptions as HttpsOptions } from 'node:https';
 import { type Ledgerline, LedgerlineError } from '@ledgerline/client';
-import { EARLIER_ATTEMPT } from '@ledgerline/client/internal';
 import { type FastifyHttpOptions, type FastifyInstance, type FastifyReply, type FastifyRequest, fastify } from 'fastify';
 import { z } from 'zod';
 import { defined } from '../../consensus/vocabulary/assert.ts';
@@ -12,7 +11,7 @@ import { isPermitted, NODES_ONLY } from '../roles.ts';
 import { ACCOUNT_ROUTES } from './account-routes.ts';
 import { ACCOUNT_TRANSACTION_ROUTES } from './account-transaction-routes.ts';
 import { type AfterReads, afterReadsOf } from './after-reads.ts';
-import { findAmbiguity } from './ambiguous-values.ts';
+import { checkUnambiguous } from './ambiguous-values.ts';
 import type { ApiContext, HttpCaller } from './api-context.ts';
 import { BodyQueue } from './body-queue.ts';
 import { CLUSTER_ROUTES } from './cluster-routes.ts';
@@ -181,8 +180,7 @@ function addRoute(app: FastifyInstance, route: Route, { context, streams, inFlig
   const serve = async (request: FastifyRequest, reply: FastifyReply, deadlineMs: number): Promise<string | undefined> => {
     if (request.bodyBytes !== null) request.body = parseBody(request.bodyBytes);
     const call = callOf(request, reply, deadlineMs);
-    const ambiguity = call.body === undefined ? undefined : findAmbiguity(request.bodyBytes?.toString() ?? '');
-    if (ambiguity !== undefined) throw new Problem('INVALID', ambiguity.detail, { hint: ambiguity.hint + EARLIER_ATTEMPT });
+    if (call.body !== undefined) checkUnambiguous(request.bodyBytes?.toString() ?? '');
     // A load balancer may route the caller's next connection to another gateway.
     if (call.isCutOff) reply.header('connection', 'close');
     let body: string | undefined;
@@ -201,7 +199,7 @@ function addRoute(app: FastifyInstance, route: Route, { context, streams, inFlig
   app.route({
     method: route.method,
     url: route.path.replace(/\{(\w+)\}/, ':$1'),
-    config: { hints: route.hints, permission: route.permission },
+    config: { hints: route.hints, needsKey: route.needsKey, permission: route.permission },
     // A HEAD request would hold a stream open without ever reading it.
     exposeHeadRoute: Object.keys(route.responses).every((type) => type === 'application/json'),
     onRequest: (request, reply, done) => {

@@ -13,6 +13,7 @@ const METHODS = ['GET', 'HEAD', 'POST', 'PUT', 'PATCH', 'DELETE'] as const;
 declare module 'fastify' {
   interface FastifyContextConfig {
     readonly hints?: RouteHints | undefined;
+    readonly needsKey?: boolean | undefined;
   }
 }
 
@@ -20,8 +21,10 @@ declare module 'fastify' {
 function failedRequest({ method, headers, params, query, routeOptions, caller }: FastifyRequest): FailedRequest {
   const { cursor, after, partition } = Object(query);
   const places: unknown[] = [headers['last-event-id'], cursor, after, Object(params).place];
+  const isWrite = method !== 'GET' && method !== 'HEAD';
   return {
-    isWrite: method !== 'GET' && method !== 'HEAD',
+    isWrite,
+    hasKey: isWrite && (routeOptions.config?.needsKey === true || routeOptions.url === '/v1/transfer-batches'),
     partition: places.map(partitionOfPlace).find((found) => found !== undefined) ?? (Number(partition) || 1),
     hints: routeOptions.config?.hints,
     caller,

@@ -71,10 +71,10 @@ export const signedAmount = z
     description: `An amount that may be negative, ${AMOUNT_NOTE}.`,
   });
 
-/** `null` is accepted but not published, because generated clients send it for a nullable field that is not set. */
+/** `null` is invalid, because some serializers write it for a field that is not set. */
 export function balanceLimit(description: string) {
   return z
-    .custom<string | number | null>((value) => value === null || isInteger(value, LIMIT), {
+    .custom<string | number>((value) => isInteger(value, LIMIT), {
       error: (issue) => `${amountError(issue)}. For no limit, send "none"`,
     })
     .transform((value) => (value === 'none' ? null : value))
@@ -240,6 +240,16 @@ export function keyOfUrl(segment: string, { key, keyBase64, generated }: z.infer
   ]);
 }
 
+/**
+ * The other reading of a query parameter whose `+` became a space. A sender who has encoded another `+` in it also
+ * encodes spaces that way, so that has none.
+ */
+export function withPlusSigns(url: string, name: string, parsed: string | undefined): string | undefined {
+  if (parsed === undefined || !parsed.includes(' ') || parsed.includes('+')) return undefined;
+  const literal = new URLSearchParams(url.slice(url.indexOf('?')).replaceAll('+', '%2B')).get(name);
+  return literal?.includes('+') ? literal : undefined;
+}
+
 /** Returns the field `name`, or the decoded field `nameBase64`. */
 export function bytesField<Name extends string>(
   fields: { readonly [Key in Name | `${Name}Base64`]?: string | undefined },
@@ -273,11 +283,19 @@ export function checked<Schema extends z.ZodType>(
     const hint = isKey ? 'send the idempotency key in the header `Idempotency-Key`, not in the body' : undefined;
     throw new Problem('INVALID', `${subject} has the unknown ${kind} ${shown(issue.keys[0])}`, { hint });
   }
+  if (found === null && kind === 'field' && issue.path.length > 0) throw nullField(subject, issue.path.at(-1));
   if (part === 'query' && Array.isArray(found)) throw new Problem('INVALID', `${subject} is repeated`);
   if (found === undefined && kind === 'field') throw new Problem('INVALID', `${subject} is missing`);
   if (issue.code === 'custom' || issue.code === 'invalid_format') throw new Problem('INVALID', `${subject} ${issue.message}`);
   const expected = issue.message.replace(/^[A-Z][a-z ]+: /, '').replace(/, received .*/, '');
   throw new Problem('INVALID', `${subject} is ${shown(found)}: ${expected}`);
+}
+
+/** Earlier gateways accepted a null limit, and earlier clients omitted other null fields, so the write may have paid. */
+function nullField(subject: string, name: PropertyKey | undefined): Problem {
+  const value = name === 'min' || name === 'max' ? 'a value, or "none" for no limit' : 'a value';
+  const advice = `send ${value}, or omit the field if you intend its default`;
+  return new Problem('INVALID', `${subject} is null`, { refusal: { subject: 'request', advice } });
 }
 
 /** An unknown field comes first, because it is often a misspelling of a missing one. */

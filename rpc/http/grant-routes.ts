@@ -1,9 +1,10 @@
 // The routes that set, revoke and list the grants of scoped callers. The nodes enforce the grants.
-import type { AccountGrantInput } from '@ledgerline/client';
+import type { AccountGrantInput, AccountReceipt, Accounts, Ledgerline } from '@ledgerline/client';
 import { z } from 'zod';
 import { OPERATIONS } from '#protocol';
+import { defined } from '../../consensus/vocabulary/assert.ts';
 import { ADMIN } from '../roles.ts';
-import { partitionQuery, segmentOr } from './fields.ts';
+import { keyQuery, partitionField, partitionQuery, segmentOr, withPlusSigns } from './fields.ts';
 import { operationShape } from './operation-schemas.ts';
 import { Problem } from './problem.ts';
 import { receiptText } from './response-json.ts';
@@ -17,7 +18,9 @@ const repeatedName = name.optional().describe('If present, it must equal the nam
 const GrantRequest = z
   .strictObject({ name: repeatedName, ...rights, ...content })
   .meta({ id: 'GrantRequest', description: OPERATIONS.grant.doc });
-const RevokeRequest = z.strictObject(content).meta({ id: 'RevokeRequest', description: 'The content of the revoking transaction.' });
+const RevokeRequest = z
+  .strictObject({ ...content, partition: partitionField.describe('The partition. Default: the query parameter, or all partitions.') })
+  .meta({ id: 'RevokeRequest', description: 'The content of the revoking transaction.' });
 const Grant = z
   .object(shape)
   .required({ keyPrefix: true, debit: true, credit: true, read: true, manage: true, force: true })
@@ -32,6 +35,14 @@ const CHANGE = {
   params: z.object({ name }),
   query: partitionQuery.extend({ name: name.optional().describe('Replaces the path segment, which must then be `-`.') }),
 } as const;
+
+/** A partition that fails does not keep the others from revoking. */
+async function revokeEverywhere(ledger: Ledgerline, ...call: Parameters<Accounts['revoke']>): Promise<AccountReceipt> {
+  const revocations = Array.from({ length: ledger.partitions }, (_, at) => ledger.accounts({ partition: at + 1 }).revoke(...call));
+  await Promise.allSettled(revocations);
+  const [first] = await Promise.all(revocations);
+  return defined(first, 'the receipt of partition 1');
+}
 
 export const GRANT_ROUTES: readonly Route[] = [
   route({
@@ -53,12 +64,20 @@ export const GRANT_ROUTES: readonly Route[] = [
     method: 'DELETE',
     operationId: 'revoke',
     summary: 'Revoke a grant',
-    description: 'After the response, no write of that caller commits and no read succeeds. It commits even if there is no such grant.',
+    description:
+      'After the response, no write of that caller commits and no read succeeds. It commits even if there is no such grant. Without `partition`, it commits under the same key in every partition, and returns the receipt of the first.',
+    query: CHANGE.query.extend({ partition: keyQuery.shape.partition }),
     body: RevokeRequest.optional(),
     handle: async (ledger, given) => {
       const call = { ...given, body: given.body ?? {} };
       const input = { name: segmentOr(call.params.name, [call.query.name]), ...inputOf(call) };
-      return receiptText(await accountsOf(ledger, call).revoke(input, call.options));
+      if (withPlusSigns(call.request.url, 'name', call.query.name) !== undefined)
+        throw new Problem('INVALID', 'a + in the parameter `name` can mean a space or a plus sign', {
+          refusal: { subject: 'request', advice: 'write %20 or %2B' },
+        });
+      const isChosen = (call.query.partition ?? call.body.partition) !== undefined;
+      if (isChosen) return receiptText(await accountsOf(ledger, call).revoke(input, call.options));
+      return receiptText(await revokeEverywhere(ledger, input, call.options));
     },
   }),
   route({

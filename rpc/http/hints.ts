@@ -1,6 +1,6 @@
 // The hints of SDK errors for HTTP callers, who have routes and headers instead of methods and options. A hint follows
 // from the code and the fields of the error. The SDK's own hint is used where it names nothing of the SDK.
-import type { AccountDeclineReason, ErrorCode, LedgerlineError } from '@ledgerline/client';
+import type { AccountDeclineReason, ErrorCode, KeyInput, LedgerlineError } from '@ledgerline/client';
 import {
   ABSENT_PART_HINT,
   COMPACTED_ATTEMPT_HINT,
@@ -9,6 +9,8 @@ import {
   isPauseError,
   keyReusedHint,
   NEW_ATTEMPT,
+  type Refusal,
+  refusedWriteHint,
   specificRefundHint,
 } from '@ledgerline/client/internal';
 import type { Role } from '../roles.ts';
@@ -23,6 +25,8 @@ export type RouteHints = Partial<Record<ErrorCode, string | ((error: LedgerlineE
 
 export interface FailedRequest {
   readonly isWrite: boolean;
+  /** Whether it is a write with one or more idempotency keys. */
+  readonly hasKey?: boolean;
   /** The partition that the request names. The key of an error takes precedence. */
   readonly partition?: number | undefined;
   readonly hints?: RouteHints | undefined;
@@ -95,7 +99,7 @@ function generalHint(error: LedgerlineError, partition: number): string | undefi
     case 'FORBIDDEN':
       return 'use a token or a certificate with the role admin, or ask the operator to check the permissions of writers and of the gateway';
     case 'TOO_LATE':
-      return 'the time limit has passed: repeat the request with a later `commitBefore`';
+      return 'the time limit has passed, so the terms of the request may be out of date: decide again from current data, and do not just raise `commitBefore`';
     case 'NO_QUORUM':
       return `${RETRY_READ}. A majority of the nodes must be up: see \`GET /v1/status\``;
     case 'UNREACHABLE':
@@ -129,6 +133,9 @@ function scopedHint({ code, declined }: LedgerlineError, partition: number): str
   return keyReusedHint(`\`GET /v1/account-transactions/-?key=KEY&partition=${partition}\``);
 }
 
+/** The gateway cannot tell the resend of a client or proxy from a new call. */
+const RESENT = 'Clients and proxies resend automatically, so an earlier attempt of this request may be what has paid';
+
 /** These codes describe the key itself. Any other refusal describes only one attempt. */
 const KEY_CODES: readonly ErrorCode[] = ['DECLINED', 'VOID', 'KEY_REUSED', 'KEY_EXPIRED', 'ALREADY_PAID'];
 
@@ -156,9 +163,15 @@ export function gatewayHint({ status, hint }: { readonly status: number; readonl
   return isWrite && [401, 403, 413, 429].includes(status) ? hint + EARLIER_ATTEMPT : hint;
 }
 
+/** For a write that is refused before it is sent, but may have committed earlier. */
+export function refusalHint(refusal: Refusal, { partition, caller }: FailedRequest, key?: KeyInput): string {
+  return refusedWriteHint(refusal, `call ${resolveRoute(key?.partition ?? partition ?? 1, caller?.role === 'scoped')}`);
+}
+
 export function httpHint(error: LedgerlineError, { isWrite, partition = 1, hints, caller }: FailedRequest): string {
   if (error.outcome === 'unknown' && error.code !== 'WOULD_DECLINE') return `a write under this key is in doubt: ${RETRY_READ}`;
   if (error.hint === COMPACTED_ATTEMPT_HINT) return error.hint;
+  if (error.code === 'KEY_REUSED' && error.duplicate) return `${error.hint}. ${RESENT}`;
   const own = hints?.[error.code];
   const where = error.key?.partition ?? partition;
   const isScoped = caller?.role === 'scoped';

@@ -6,6 +6,8 @@ import { Problem } from './problem.ts';
 
 const HEADER = 'idempotency-key';
 export const KEY_BYTES_MAX = 64;
+/** Bounds the backtracking of `isJoined`. A longer value is too long for a key anyway. */
+const JOINED_BYTES_MAX = 4 * KEY_BYTES_MAX;
 const HINT =
   'send one header such as `Idempotency-Key: invoice-4711`, with a value that identifies the payment and is the same in every retry';
 
@@ -19,10 +21,23 @@ export function idempotencyKey({ headers, rawHeaders }: Pick<IncomingMessage, 'h
   // Node.js decodes headers as Latin-1, so each character is one byte.
   const bytes = headerForm(value);
   if (bytes === '') throw invalid('is empty');
-  if (bytes.length > KEY_BYTES_MAX) throw invalid(`has ${bytes.length} bytes, but at most ${KEY_BYTES_MAX} are allowed`);
+  if (bytes.length > KEY_BYTES_MAX)
+    throw invalid(isJoined(value) ? 'is repeated' : `has ${bytes.length} bytes, but at most ${KEY_BYTES_MAX} are allowed`);
   const key = /[\x80-\xff]/.test(bytes) ? maybeText(Buffer.from(bytes, 'latin1')) : bytes;
   if (key === undefined) throw invalid('is not UTF-8', 'encode the value as UTF-8, or use an ASCII key: many HTTP clients send Latin-1');
+  if (isJoined(value)) throw joined(key);
   return key;
+}
+
+/** `fetch` and proxies join a repeated header with commas. Inside one quoted string, a comma is deliberate. */
+function isJoined(value: string): boolean {
+  if (!value.includes(',') || value.length > JOINED_BYTES_MAX || /^"(?:[^"\\]|\\.)*"$/.test(value)) return false;
+  return /^(.+?)(?:[ \t]*,[ \t]*\1)+$/.test(value.replaceAll('"', ''));
+}
+
+function joined(key: string): Problem {
+  const detail = `the header Idempotency-Key was sent several times, and joined into another key, which is ${encodeURIComponent(key)} in a URL`;
+  return new Problem('INVALID', detail, { refusal: { subject: 'key', advice: 'send the header once' } });
 }
 
 /**

@@ -8,7 +8,6 @@ import {
   base64,
   bytesField,
   integerParameter,
-  keyOfUrl,
   keyParameters,
   keyQuery,
   pageParameters,
@@ -17,7 +16,7 @@ import {
   segmentOr,
 } from './fields.ts';
 import { KEY_HINTS } from './hints.ts';
-import { lookupKey } from './key-forms.ts';
+import { keysOf, lookupKey } from './key-forms.ts';
 import { parsePlace } from './log-range.ts';
 import { Problem } from './problem.ts';
 import { keyAnswerText, nameCursor, nameOfCursor, Page, transactionText } from './response-json.ts';
@@ -70,8 +69,8 @@ export const LOOKUP_ROUTES: readonly Route[] = [
     query: keyQuery,
     responses: json(schemas.KeyLookup),
     hints: KEY_HINTS,
-    handle: async (ledger, { params, query, options }) => {
-      const answer = await lookupKey(ledger, keyOfUrl(params.key, query), { ...options, partition: query.partition });
+    handle: async (ledger, { params, query, options, request }) => {
+      const answer = await lookupKey(ledger, keysOf(params.key, query, request.url), { ...options, partition: query.partition });
       return keyAnswerText(answer, query.partition);
     },
   }),

@@ -1,5 +1,6 @@
 // The `operations` of `POST /v1/transactions`. Each element is one call on the SDK's transaction builder.
 import { type AccountOperations, type CallOptions, LedgerlineError, type OpenTransaction, type SubmitReceipt } from '@ledgerline/client';
+import { refusalOf } from '@ledgerline/client/internal';
 import { z } from 'zod';
 import { ACCOUNT_OPERATIONS_MAX, OPERATIONS, type OperationKind } from '#protocol';
 import { list } from './fields.ts';
@@ -42,11 +43,9 @@ function add(transaction: AccountOperations, operation: Operation, at: number): 
     for (const [name, input] of Object.entries(operation)) transaction[name as keyof Operation](input as never);
   } catch (error) {
     if (!(error instanceof Problem) && !LedgerlineError.is(error)) throw error;
-    throw new Problem(
-      'INVALID',
-      `\`operations[${at}]\`: ${error.message}`,
-      error instanceof Problem ? error : { hint: invalidHint(error) },
-    );
+    const refusal = error instanceof Problem ? error.refusal : refusalOf(error);
+    const hint = error instanceof Problem ? error.hint : invalidHint(error);
+    throw new Problem('INVALID', `\`operations[${at}]\`: ${error.message}`, { hint, refusal });
   }
 }
 

@@ -1,10 +1,11 @@
 // The errors of the HTTP API, and their RFC 9457 problem documents. This file decides the status and the `outcome` that
-// a caller sees: a 4xx never hides a write that may have committed, and a 5xx never claims that a write did not.
-// WOULD_DECLINE is the only 4xx whose outcome can be unknown.
+// a caller sees: a 4xx never hides a write that may have committed, and a 5xx never claims that a write did not. A 4xx
+// has an unknown outcome only for WOULD_DECLINE, and for a refusal of a request that another gateway may have committed.
 import { type ErrorCode, LedgerlineError } from '@ledgerline/client';
+import { type Refusal, refusalOf } from '@ledgerline/client/internal';
 import type { z } from 'zod';
 import { bytesMember } from '../formats/bytes-text.ts';
-import { CORRECT_REQUEST, type FailedRequest, gatewayHint, httpHint, RETRY_READ, RETRY_WRITE } from './hints.ts';
+import { CORRECT_REQUEST, type FailedRequest, gatewayHint, httpHint, RETRY_READ, RETRY_WRITE, refusalHint } from './hints.ts';
 import { declineFields, type ProblemDocument } from './response-schemas.ts';
 
 export const PROBLEM_TYPE = 'application/problem+json';
@@ -62,6 +63,8 @@ interface ProblemDetails {
   readonly hint?: string | undefined;
   readonly headers?: Readonly<Record<string, string>> | undefined;
   readonly offset?: number | undefined;
+  /** Set instead of `hint` if an earlier release, or a gateway with other settings, would commit the write. */
+  readonly refusal?: Refusal | undefined;
 }
 
 /** An error of the gateway. On a write, throw one with a 4xx code only before anything is sent to the cluster. */
@@ -72,14 +75,16 @@ export class Problem extends Error {
   readonly hint: string;
   readonly headers: Readonly<Record<string, string>>;
   readonly offset: number | undefined;
+  readonly refusal: Refusal | undefined;
 
-  constructor(code: ProblemCode, detail: string, { hint, headers = {}, offset }: ProblemDetails = {}) {
+  constructor(code: ProblemCode, detail: string, { refusal, hint = refusal?.advice, headers = {}, offset }: ProblemDetails = {}) {
     super(detail);
     this.code = code;
     this.status = GATEWAY_CODES[code][0];
     this.hint = hint ?? GATEWAY_CODES[code][1];
     this.headers = headers;
     this.offset = offset;
+    this.refusal = refusal;
   }
 }
 
@@ -95,8 +100,10 @@ export function problemResponse(thrown: unknown, request: FailedRequest): Proble
   const { code, message, offset } = error;
   const status = error instanceof Problem ? error.status : sdkStatus(error);
   const isRetriedWrite = isWrite && status >= 500;
-  const isUnknown = isRetriedWrite || (!(error instanceof Problem) && error.outcome === 'unknown');
+  const refusal = error instanceof Problem ? (request.hasKey ? error.refusal : undefined) : refusalOf(error);
+  const isUnknown = isRetriedWrite || refusal !== undefined || (!(error instanceof Problem) && error.outcome === 'unknown');
   const ownHint = error instanceof Problem ? gatewayHint(error, request) : httpHint(error, request);
+  const hint = refusal === undefined ? ownHint : refusalHint(refusal, request, error instanceof Problem ? undefined : error.key);
   const document = {
     type: `urn:ledgerline:error:${code}`,
     title: code.charAt(0) + code.slice(1).toLowerCase().replaceAll('_', ' '),
@@ -105,7 +112,7 @@ export function problemResponse(thrown: unknown, request: FailedRequest): Proble
     code,
     outcome: isUnknown ? 'unknown' : 'none',
     reason: null,
-    hint: isRetriedWrite ? RETRY_WRITE : ownHint,
+    hint: isRetriedWrite ? RETRY_WRITE : hint,
     offset,
     ...(error instanceof Problem ? {} : sdkMembers(error)),
   } as const;
@@ -126,7 +133,9 @@ function reportable(thrown: unknown): Problem | LedgerlineError {
   return new Problem('UNAVAILABLE', `the cluster refuses the certificate of the gateway: ${thrown.message}`);
 }
 
-function sdkStatus({ code, outcome }: LedgerlineError): number {
+function sdkStatus(error: LedgerlineError): number {
+  const { code, outcome } = error;
+  if (refusalOf(error) !== undefined) return 400;
   if (code === 'DEADLINE') return 504;
   // A retry of WOULD_DECLINE cannot end the doubt, and would keep the caller from resubmitting what is missing.
   return outcome === 'unknown' && code !== 'WOULD_DECLINE' ? 503 : (SDK_STATUSES[code] ?? 503);

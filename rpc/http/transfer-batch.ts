@@ -31,7 +31,7 @@ export async function transferBatch(
   const sent = await (receipts ? accounts.transferMany(valid, options) : accounts.transferMany(valid, { ...options, receipts }));
 
   function failureText(error: unknown, at: number): string {
-    const { headers, document } = problemResponse(error, { isWrite: true, partition, caller });
+    const { headers, document } = problemResponse(error, { isWrite: true, hasKey: true, partition, caller });
     if ('retry-after' in headers) reply.header('retry-after', headers['retry-after']);
     const { key } = Object(transfers[at]);
     const hint = document.hint.replace('Idempotency-Key', '`key`');

@@ -27,7 +27,6 @@ import {
   idParameter,
   instant,
   isTime,
-  keyOfUrl,
   keyQuery,
   list,
   partitionField,
@@ -40,7 +39,7 @@ import {
 } from './fields.ts';
 import { KEY_HINTS } from './hints.ts';
 import { headerForm } from './idempotency-key.ts';
-import { resolveKey } from './key-forms.ts';
+import { keysOf, resolveKey } from './key-forms.ts';
 import { commitOperations, operationList } from './operation-list.ts';
 import { COUNT_MAX, checkTransfer, NewAccount, operationShape, TRANSFER_DOC, transferShape } from './operation-schemas.ts';
 import { Problem } from './problem.ts';
@@ -377,9 +376,9 @@ export const WRITE_ROUTES: readonly Route[] = [
       .optional(),
     responses: json(KeyResolution),
     hints: KEY_HINTS,
-    handle: async (ledger, { params, query, body = {}, options }) => {
+    handle: async (ledger, { params, query, body = {}, options, request }) => {
       const { partition } = partitionOf(query, body);
-      const answer = await resolveKey(ledger, keyOfUrl(params.key, query), { ...options, partition }).catch((error: unknown) => {
+      const answer = await resolveKey(ledger, keysOf(params.key, query, request.url), { ...options, partition }).catch((error: unknown) => {
         // The SDK's `unknown` describes the key. This request moved no money, and a 503 would invite endless retries.
         const isRefused = LedgerlineError.is(error) && error.code === 'FORBIDDEN';
         throw isRefused ? new LedgerlineError('FORBIDDEN', error.message, { cause: error }) : error;

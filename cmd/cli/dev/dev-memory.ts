@@ -26,7 +26,7 @@ interface MemoryOptions {
 /** Resolves after an interrupt, the end of a piped input, or the exit of the parent. */
 export async function serveFromMemory({ partitions, parentPid, render }: MemoryOptions, context: Context): Promise<void> {
   await using memory = await memoryLedger({ partitions });
-  const settings = devGatewaySettings(memory.url, { timeZone: context.timeZone?.name });
+  const settings = { ...devGatewaySettings(memory.url, { timeZone: context.timeZone?.name }), isInMemory: true };
   const log = openGatewayLog(process.stderr.fd, 'warn');
   const gateways = new Map<string | undefined, Promise<Gateway>>();
   const gatewayFor = (name?: string): Promise<Gateway> => {

@@ -37,7 +37,7 @@ function assertUnknown({ status, headers, json, text }: Received): void {
 
 test('accounts are opened singly, as a list or under `accounts`, and opening them again changes nothing', async () => {
   assert.deepEqual((await open({ id: 'o1', asset: 'X', min: '-5', max: 7, metadata: { a: 0.1 } })).json.created, ['o1']);
-  assert.deepEqual((await open([{ id: 'o2', asset: 'X', min: null, max: null }])).json.created, ['o2']);
+  assert.deepEqual((await open([{ id: 'o2', asset: 'X', min: 'none', max: 'none' }])).json.created, ['o2']);
   assert.deepEqual((await open({ accounts: [{ id: 'o3', asset: 'X' }], partition: 2, type: 'signup' })).json.partition, 2);
   assert.deepEqual((await open({ id: 'o1', asset: 'X', min: -5, max: '7' })).json.created, []);
   const { min, max, metadata } = (await api.get('/v1/accounts/o1')).json;
@@ -196,7 +196,7 @@ test('a generated key from beyond the end of the log is refused at once, and is 
   assert.deepEqual((await resolveAt(next - 1)).json, { kind: 'void' });
 });
 
-test('"none" and null remove a limit, and an absent field keeps it', async () => {
+test('"none" removes a limit, and an absent field keeps it', async () => {
   await open({ id: 'limits', asset: 'X', min: 'none', max: '7' });
   const update = async (key: string, body: object) => {
     assert.equal((await api.send('PATCH', '/v1/accounts/limits', { key, body })).status, 200);
@@ -205,7 +205,7 @@ test('"none" and null remove a limit, and an absent field keeps it', async () =>
   };
   assert.deepEqual(await update('limits-1', { metadata: {} }), [null, '7']);
   assert.deepEqual(await update('limits-2', { min: '-1', max: 'none' }), ['-1', null]);
-  assert.deepEqual(await update('limits-3', { min: null }), [null, null]);
+  assert.deepEqual(await update('limits-3', { min: 'none' }), [null, null]);
   assertProblem(await open({ id: 'limits', asset: 'X', min: 'None' }), INVALID, /send "none"/);
   assertProblem(await api.post('/v1/transfers', 'k', { ...PAYMENT, amount: 'none' }), INVALID, /digits/);
 });
@@ -243,7 +243,7 @@ test('a payment with an unusable key, amount or partition is refused, and nothin
     ['1.0000000000000001', /rounded/],
     ['1e999', /rounded/],
     ['"0x10"', /digits/],
-    ['null', /digits/],
+    ['null', /is null/],
     ['"1","amount":"2"', /same name/],
     ['"1","key":"k"', /header `Idempotency-Key`/],
     ['"1","legs":[]', /both `legs`/],
