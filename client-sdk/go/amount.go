@@ -12,8 +12,7 @@ import (
 
 // Amount is an immutable integer in the smallest unit of an asset. Amounts can be compared with ==.
 //
-// The zero value is unset, which differs from Units(0): it is omitted from a request, and marks an absent field or the
-// lack of a limit in a response.
+// The zero value is unset, which differs from Units(0): it marks an absent field, or the lack of a limit in a response.
 type Amount struct{ digits string }
 
 // Units returns an amount of n units. In EUR/2, Units(1250) is 12.50 euros.
@@ -35,7 +34,7 @@ func ParseAmount(text string) (Amount, error) {
 	if n, ok := new(big.Int).SetString(text, 10); ok {
 		return BigUnits(n), nil
 	}
-	return Amount{}, invalid(fmt.Errorf("the amount %q is not an integer", text), "for 12.50 in EUR/2, use 1250")
+	return Amount{}, invalid(fmt.Errorf("the amount %.80q is not an integer", text), "for 12.50 in EUR/2, use 1250")
 }
 
 // IsSet reports whether a has a value.
@@ -79,6 +78,16 @@ func (a *Amount) UnmarshalText(text []byte) (err error) {
 	return err
 }
 
+// OptionalAmount is a field of a request that limits the money that moves. Assign an [Amount] to it, or leave it nil
+// for its default. An unset Amount, as from a message that lacks the field, fails the write with INVALID.
+type OptionalAmount interface {
+	IsSet() bool
+	Int64() (n int64, ok bool)
+	BigInt() *big.Int
+	String() string
+	json.Marshaler
+}
+
 // Part is the amount of a partial refund. The zero value is omitted from a request, which returns all that is left.
 type Part struct {
 	amount  Amount
@@ -105,14 +114,28 @@ func (p *Part) UnmarshalJSON(data []byte) error {
 // Limit is the minimum or maximum balance in a request. The zero value keeps the current or default limit.
 type Limit struct{ text string }
 
-// LimitOf returns a limit of the given amount.
-func LimitOf(amount Amount) Limit { return Limit{amount.digits} }
+// emptyLimit is the limit of an unset amount.
+var emptyLimit = Limit{"unset"}
+
+// LimitOf returns a limit of the given amount. If that is unset, the current or default limit applies, except that
+// opening an account with such a Max fails with INVALID.
+func LimitOf(amount Amount) Limit {
+	if !amount.IsSet() {
+		return emptyLimit
+	}
+	return Limit{amount.digits}
+}
 
 // NoLimit returns the value that removes a limit.
 func NoLimit() Limit { return Limit{"none"} }
 
-// MarshalJSON returns a string. It never returns null, which would remove a limit.
-func (l Limit) MarshalJSON() ([]byte, error) { return json.Marshal(l.text) }
+// MarshalJSON returns a string, which is empty for an unset limit.
+func (l Limit) MarshalJSON() ([]byte, error) {
+	if l == emptyLimit {
+		l = Limit{}
+	}
+	return json.Marshal(l.text)
+}
 
 // UnmarshalText parses a decimal integer, "none", or the empty text of an unset limit.
 func (l *Limit) UnmarshalText(text []byte) error {

@@ -61,7 +61,6 @@ func (c *batchSender) sendAll(ctx context.Context, transfers []BatchTransfer) []
 	encoded := make([][]byte, len(transfers))
 	var unsettled *Error
 	for i, transfer := range transfers {
-		c.keyWarnings.inspect(transfer.Key)
 		var failure *Error
 		if encoded[i], failure = encodeWrite(transfer.Key, transfer); failure != nil {
 			unsettled = c.writeError(transfer.Key, failure)

@@ -60,14 +60,13 @@ type Client struct {
 
 // backend is the state that the clients of all partitions share.
 type backend struct {
-	config      Config
-	urls        []string
-	http        http.Client
-	silence     time.Duration
-	gateways    gatewayChoice
-	keyWarnings keyWarnings
-	lifetime    context.Context
-	stop        context.CancelFunc
+	config   Config
+	urls     []string
+	http     http.Client
+	silence  time.Duration
+	gateways gatewayChoice
+	lifetime context.Context
+	stop     context.CancelFunc
 }
 
 // New returns a client for partition 1. It does not connect until the first call.

@@ -48,13 +48,17 @@ func TestAmountsAreExactIntegers(t *testing.T) {
 
 func TestOnlyUnsetFieldsAreOmitted(t *testing.T) {
 	for want, model := range map[string]any{
-		`{}`:                       Update{CommitBefore: time.Time{}.In(time.FixedZone("", 3600))},
-		`{"min":"0","max":"none"}`: Update{Min: LimitOf(Units(0)), Max: NoLimit()},
-		`{"metadata":{}}`:          Update{Metadata: map[string]any{}},
-		`{"amount":"0"}`:           Capture{Amount: Units(0)},
-		`{"seen":0}`:               NewTransaction{Seen: Int64(0)},
-		`{"put":"k","value":""}`:   DeltaRequest{Put: "k", Value: String("")},
-		`{"of":{"base64":"/w=="}}`: Reversal{Of: Key{Name: "\xff"}},
+		`{}`:                           Update{CommitBefore: time.Time{}.In(time.FixedZone("", 3600))},
+		`{"min":"0","max":"none"}`:     Update{Min: LimitOf(Units(0)), Max: NoLimit()},
+		`{"metadata":{}}`:              Update{Metadata: map[string]any{}},
+		`{"amount":"0"}`:               Capture{Amount: Units(0)},
+		`{"max":null}`:                 NewAccount{Min: LimitOf(Amount{}), Max: LimitOf(Amount{})},
+		`{"status":"open"}`:            Update{Max: LimitOf(Amount{}), Status: "open"},
+		`{"to":"a"}`:                   NewHold{To: "a", AtLeast: Amount{}},
+		`{"upTo":true,"atLeast":null}`: NewHold{UpTo: true, AtLeast: Amount{}},
+		`{"seen":0}`:                   NewTransaction{Seen: Int64(0)},
+		`{"put":"k","value":""}`:       DeltaRequest{Put: "k", Value: String("")},
+		`{"of":{"base64":"/w=="}}`:     Reversal{Of: Key{Name: "\xff"}},
 	} {
 		if got, err := json.Marshal(model); string(got) != want {
 			t.Errorf("got %s, %v, want %s", got, err, want)

@@ -100,6 +100,15 @@ func marshalRequest(model any) ([]byte, error) {
 			continue
 		}
 		field := fields.Type().Field(i)
+		// An empty value is sent as null, which the gateway refuses, only where omitting it would lift a limit.
+		if value == emptyLimit {
+			if field.Tag.Get("empty") != "null" {
+				continue
+			}
+			value = Amount{}
+		} else if field.Name == "AtLeast" && value == (Amount{}) && !fields.FieldByName("UpTo").Bool() {
+			continue
+		}
 		encoded, err := json.Marshal(value)
 		if err = cmp.Or(err, checkUTF8(value)); err != nil {
 			return nil, fmt.Errorf("%s: %w", field.Name, err)
@@ -111,6 +120,28 @@ func marshalRequest(model any) ([]byte, error) {
 		out = append(out, encoded...)
 	}
 	return append(out, '}'), nil
+}
+
+// unmarshalRequest decodes a model with [OptionalAmount] fields. An absent one is unchanged, and null is unset.
+func unmarshalRequest(data []byte, model any) error {
+	fields := reflect.ValueOf(model).Elem()
+	for i := range fields.NumField() {
+		field, isOptional := fields.Field(i).Addr().Interface().(*OptionalAmount)
+		if !isOptional {
+			continue
+		}
+		// encoding/json decodes into the pointer that an interface holds, or sets the interface to nil for null.
+		previous, decoded := *field, new(Amount)
+		*field = decoded
+		defer func() {
+			if *field == nil || decoded.IsSet() {
+				*field = *decoded
+			} else {
+				*field = previous
+			}
+		}()
+	}
+	return json.Unmarshal(data, model)
 }
 
 // checkUTF8 rejects invalid text, which encoding/json would alter: two different ids could then name one account.

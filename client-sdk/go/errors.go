@@ -16,7 +16,8 @@ var (
 	ErrDeclined = errors.New("declined")
 	// ErrVoided means that nothing can commit under the key. A new attempt needs a new key and Replaces.
 	ErrVoided = errors.New("voided")
-	// ErrKeyReused means that a different request committed under the key. The payment may have been made.
+	// ErrKeyReused means that the transaction at Offset has the key. It may be this payment, or even an earlier
+	// attempt of this call.
 	ErrKeyReused = errors.New("key reused")
 	// ErrAlreadyPaid means that the earlier attempt PaidKey has paid, so this one was not sent.
 	ErrAlreadyPaid = errors.New("already paid")
@@ -28,6 +29,9 @@ var (
 )
 
 var errNoKey = errors.New("an idempotency key is required")
+
+// AllPartitions is the Partition in the error of a [Client.Resolve] that covered all partitions.
+const AllPartitions = -1
 
 const maxExcerptBytes = 200
 
@@ -58,7 +62,9 @@ func (e *Error) Error() string {
 	if e.Key != "" {
 		text += fmt.Sprintf("key %q: ", e.Key)
 	}
-	if e.Is(ErrUnsettled) && e.Key != "" {
+	// The hint of such a refusal says whether to keep the key, which may itself be the mistake.
+	isRefused := e.Code == "INVALID" && e.Problem != nil && e.Problem.Outcome == "unknown"
+	if e.Is(ErrUnsettled) && e.Key != "" && !isRefused {
 		text += "outcome unknown, keep the same key: "
 	} else if e.Is(ErrUnsettled) && e.cause != errNoKey {
 		text += "outcome unknown: "

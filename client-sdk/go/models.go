@@ -18,7 +18,7 @@ type NewAccount struct {
 
 	// The highest allowed balance, or NoLimit() for no limit. Default: NoLimit(). A limit may be negative, and is in
 	// the smallest unit of the asset.
-	Max Limit `json:"max"`
+	Max Limit `json:"max" empty:"null"`
 
 	// The application's own data: a JSON object of at most 1 KiB.
 	Metadata map[string]any `json:"metadata"`
@@ -79,15 +79,21 @@ type Source struct {
 	Account string `json:"account"`
 
 	// The most that it gives. Default: no limit.
-	AtMost Amount `json:"atMost"`
+	AtMost OptionalAmount `json:"atMost"`
 
 	// The available balance that it keeps, which may be negative. Its min applies too.
-	Keep Amount `json:"keep"`
+	Keep OptionalAmount `json:"keep"`
 }
 
 // MarshalJSON omits unset fields.
 func (m Source) MarshalJSON() ([]byte, error) {
 	return marshalRequest(m)
+}
+
+// UnmarshalJSON implements json.Unmarshaler.
+func (m *Source) UnmarshalJSON(data []byte) error {
+	type plain Source
+	return unmarshalRequest(data, (*plain)(m))
 }
 
 // LegRequest is the API's LegRequest object. A movement between two accounts with the same asset. It has either
@@ -115,12 +121,18 @@ type LegRequest struct {
 
 	// With UpTo, the smallest amount to move. If the limits allow less, the transfer is declined. Default: 0, or 1
 	// with Sources.
-	AtLeast Amount `json:"atLeast"`
+	AtLeast OptionalAmount `json:"atLeast"`
 }
 
 // MarshalJSON omits unset fields.
 func (m LegRequest) MarshalJSON() ([]byte, error) {
 	return marshalRequest(m)
+}
+
+// UnmarshalJSON implements json.Unmarshaler.
+func (m *LegRequest) UnmarshalJSON(data []byte) error {
+	type plain LegRequest
+	return unmarshalRequest(data, (*plain)(m))
 }
 
 // Transfer is the API's TransferRequest object. Either From, To and Amount, or Legs, which apply atomically and
@@ -148,7 +160,7 @@ type Transfer struct {
 
 	// With UpTo, the smallest amount to move. If the limits allow less, the transfer is declined. Default: 0, or 1
 	// with Sources.
-	AtLeast Amount `json:"atLeast"`
+	AtLeast OptionalAmount `json:"atLeast"`
 
 	Legs []LegRequest `json:"legs"`
 
@@ -181,6 +193,12 @@ func (m Transfer) MarshalJSON() ([]byte, error) {
 	return marshalRequest(m)
 }
 
+// UnmarshalJSON implements json.Unmarshaler.
+func (m *Transfer) UnmarshalJSON(data []byte) error {
+	type plain Transfer
+	return unmarshalRequest(data, (*plain)(m))
+}
+
 // BatchTransfer is the API's BatchTransfer object. Either From, To and Amount, or Legs, which apply atomically
 // and in order. Sources can replace From.
 type BatchTransfer struct {
@@ -209,7 +227,7 @@ type BatchTransfer struct {
 
 	// With UpTo, the smallest amount to move. If the limits allow less, the transfer is declined. Default: 0, or 1
 	// with Sources.
-	AtLeast Amount `json:"atLeast"`
+	AtLeast OptionalAmount `json:"atLeast"`
 
 	Legs []LegRequest `json:"legs"`
 
@@ -238,6 +256,12 @@ func (m BatchTransfer) MarshalJSON() ([]byte, error) {
 	return marshalRequest(m)
 }
 
+// UnmarshalJSON implements json.Unmarshaler.
+func (m *BatchTransfer) UnmarshalJSON(data []byte) error {
+	type plain BatchTransfer
+	return unmarshalRequest(data, (*plain)(m))
+}
+
 // NewHold is the API's HoldRequest object. An amount to reserve.
 type NewHold struct {
 	// The account to debit.
@@ -262,7 +286,7 @@ type NewHold struct {
 	UpTo bool `json:"upTo"`
 
 	// With UpTo, the smallest amount to reserve. If the limits allow less, the hold is declined. Default: 1.
-	AtLeast Amount `json:"atLeast"`
+	AtLeast OptionalAmount `json:"atLeast"`
 
 	// The type of the transaction, 1 to 64 bytes. Default: ledgerline.account. and the operation.
 	Type string `json:"type"`
@@ -288,6 +312,12 @@ type NewHold struct {
 // MarshalJSON omits unset fields.
 func (m NewHold) MarshalJSON() ([]byte, error) {
 	return marshalRequest(m)
+}
+
+// UnmarshalJSON implements json.Unmarshaler.
+func (m *NewHold) UnmarshalJSON(data []byte) error {
+	type plain NewHold
+	return unmarshalRequest(data, (*plain)(m))
 }
 
 // Adjustment is the API's AdjustmentRequest object. A change to an open hold.
@@ -334,7 +364,7 @@ type Capture struct {
 	Hold string `json:"hold"`
 
 	// An amount in the smallest unit of the asset.
-	Amount Amount `json:"amount"`
+	Amount OptionalAmount `json:"amount"`
 
 	// Keeps the remainder on hold.
 	KeepRest bool `json:"keepRest"`
@@ -369,6 +399,12 @@ type Capture struct {
 // MarshalJSON omits unset fields.
 func (m Capture) MarshalJSON() ([]byte, error) {
 	return marshalRequest(m)
+}
+
+// UnmarshalJSON implements json.Unmarshaler.
+func (m *Capture) UnmarshalJSON(data []byte) error {
+	type plain Capture
+	return unmarshalRequest(data, (*plain)(m))
 }
 
 // Release is the API's ReleaseRequest object. A hold to release.
@@ -500,7 +536,7 @@ type TransferOperation struct {
 
 	// With UpTo, the smallest amount to move. If the limits allow less, the transfer is declined. Default: 0, or 1
 	// with Sources.
-	AtLeast Amount `json:"atLeast"`
+	AtLeast OptionalAmount `json:"atLeast"`
 
 	Legs []LegRequest `json:"legs"`
 }
@@ -508,6 +544,12 @@ type TransferOperation struct {
 // MarshalJSON omits unset fields.
 func (m TransferOperation) MarshalJSON() ([]byte, error) {
 	return marshalRequest(m)
+}
+
+// UnmarshalJSON implements json.Unmarshaler.
+func (m *TransferOperation) UnmarshalJSON(data []byte) error {
+	type plain TransferOperation
+	return unmarshalRequest(data, (*plain)(m))
 }
 
 // HoldOperation is the API's HoldOperation object. A hold to place, which reserves an amount for a later
@@ -535,12 +577,18 @@ type HoldOperation struct {
 	UpTo bool `json:"upTo"`
 
 	// With UpTo, the smallest amount to reserve. If the limits allow less, the hold is declined. Default: 1.
-	AtLeast Amount `json:"atLeast"`
+	AtLeast OptionalAmount `json:"atLeast"`
 }
 
 // MarshalJSON omits unset fields.
 func (m HoldOperation) MarshalJSON() ([]byte, error) {
 	return marshalRequest(m)
+}
+
+// UnmarshalJSON implements json.Unmarshaler.
+func (m *HoldOperation) UnmarshalJSON(data []byte) error {
+	type plain HoldOperation
+	return unmarshalRequest(data, (*plain)(m))
 }
 
 // AdjustOperation is the API's AdjustOperation object. A change to the amount or the expiry time of an open hold.
@@ -568,7 +616,7 @@ type CaptureOperation struct {
 	Hold string `json:"hold"`
 
 	// An amount in the smallest unit of the asset.
-	Amount Amount `json:"amount"`
+	Amount OptionalAmount `json:"amount"`
 
 	// Keeps the remainder on hold.
 	KeepRest bool `json:"keepRest"`
@@ -580,6 +628,12 @@ type CaptureOperation struct {
 // MarshalJSON omits unset fields.
 func (m CaptureOperation) MarshalJSON() ([]byte, error) {
 	return marshalRequest(m)
+}
+
+// UnmarshalJSON implements json.Unmarshaler.
+func (m *CaptureOperation) UnmarshalJSON(data []byte) error {
+	type plain CaptureOperation
+	return unmarshalRequest(data, (*plain)(m))
 }
 
 // ReleaseOperation is the API's ReleaseOperation object. The release of a hold, which frees its remaining amount.
@@ -621,18 +675,24 @@ func (m ReverseOperation) MarshalJSON() ([]byte, error) {
 // AmountBounds is the API's AmountBounds object. At least one bound. Gte and Lte are inclusive.
 type AmountBounds struct {
 	// An amount that may be negative, in the smallest unit of the asset.
-	Eq Amount `json:"eq"`
+	Eq OptionalAmount `json:"eq"`
 
 	// An amount that may be negative, in the smallest unit of the asset.
-	Gte Amount `json:"gte"`
+	Gte OptionalAmount `json:"gte"`
 
 	// An amount that may be negative, in the smallest unit of the asset.
-	Lte Amount `json:"lte"`
+	Lte OptionalAmount `json:"lte"`
 }
 
 // MarshalJSON omits unset fields.
 func (m AmountBounds) MarshalJSON() ([]byte, error) {
 	return marshalRequest(m)
+}
+
+// UnmarshalJSON implements json.Unmarshaler.
+func (m *AmountBounds) UnmarshalJSON(data []byte) error {
+	type plain AmountBounds
+	return unmarshalRequest(data, (*plain)(m))
 }
 
 // RequireOperation is the API's RequireOperation object. A condition on an account, checked after the earlier

@@ -23,7 +23,7 @@ type Request struct {
 }
 
 // Request calls a route that returns a JSON object, with the usual retries, and decodes the object into result unless
-// that is nil. It sends the client's partition with every write, and with a read if it is not 1.
+// that is nil. Without [Client.Partition], the default partition of the route applies.
 //
 // For a file, such as a CSV export, result must be a *[]byte.
 func (c *Client) Request(ctx context.Context, request Request, result any) error {
@@ -38,7 +38,8 @@ func (c *Client) Request(ctx context.Context, request Request, result any) error
 		return c.callError(call, failure)
 	}
 	call.query = c.query(nil)
-	if call.method == http.MethodGet && c.partition == 1 {
+	// Routes about the whole cluster reject the parameter. Those about keys and grants default to all partitions.
+	if !c.isPartitionChosen || (call.method == http.MethodGet && c.partition == 1 && !strings.HasPrefix(call.path, "/v1/keys/")) {
 		clear(call.query)
 	}
 	maps.Copy(call.query, request.Query)

@@ -129,7 +129,8 @@ func (r *retrier) interrupted(cause error) *Error {
 func (r *retrier) send(ctx context.Context, call call) (*http.Response, *Error) {
 	target := r.urls[r.gateway] + call.path
 	if len(call.query) > 0 {
-		target += "?" + call.query.Encode()
+		// In a key, the gateway would also read + as a plus sign.
+		target += "?" + strings.ReplaceAll(call.query.Encode(), "+", "%20")
 	}
 	request, err := http.NewRequestWithContext(ctx, call.method, target, bytes.NewReader(call.body))
 	if err = cmp.Or(err, checkQuery(call.query)); err != nil {
@@ -197,7 +198,6 @@ func parseRetryAfter(header string) time.Duration {
 
 // do retries a call within the deadline. It passes the body of each 200 response to accept.
 func (b *backend) do(ctx context.Context, call call, accept func(body []byte) *Error) *Error {
-	b.keyWarnings.inspect(call.key)
 	ctx, release := b.untilClosed(ctx)
 	defer release()
 	ctx, cancel := context.WithTimeout(ctx, b.config.Deadline)

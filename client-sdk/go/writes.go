@@ -42,7 +42,7 @@ func (c *Client) Adjust(ctx context.Context, key string, adjustment Adjustment) 
 	return c.post(ctx, "/v1/adjustments", key, adjustment)
 }
 
-// Capture posts all or part of a held amount.
+// Capture posts Amount, or the whole hold if that field is nil.
 func (c *Client) Capture(ctx context.Context, key string, capture Capture) (*Receipt, error) {
 	return c.post(ctx, "/v1/captures", key, capture)
 }
@@ -63,19 +63,21 @@ func (c *Client) Submit(ctx context.Context, key string, transaction NewTransact
 	return c.post(ctx, "/v1/transactions", key, transaction)
 }
 
-// Resolve returns the final outcome of a key in this partition. If nothing has committed under the key, it voids it.
-// A decline has the Kind "void", and its reason is in Declined. The key can contain any bytes.
-//
-// If no partition was chosen, and a void key is used in another partition, it logs a warning.
+// Resolve returns the final outcome of a key, in all partitions unless [Client.Partition] has chosen one. If nothing
+// has committed under the key, it voids it. A decline has the Kind "void", and its reason is in Declined. The key can
+// contain any bytes.
 func (c *Client) Resolve(ctx context.Context, key string) (*KeyResolution, error) {
 	call := call{method: http.MethodPost, path: "/v1/keys/-/resolve", query: c.keyQuery(key), body: []byte("{}")}
+	if !c.isPartitionChosen {
+		call.query.Del("partition")
+	}
 	result, err := fetch(ctx, c, call, func(r *KeyResolution) bool { return r.Kind == "committed" || r.Kind == "void" })
 	var failure *Error
 	if errors.As(err, &failure) {
 		failure.Key = key
-	}
-	if err == nil && result.Kind == "void" && !c.isPartitionChosen {
-		c.warnIfUsedElsewhere(ctx, key)
+		if !c.isPartitionChosen {
+			failure.Partition = AllPartitions
+		}
 	}
 	return result, err
 }
@@ -91,9 +93,12 @@ func (c *Client) ResolveError(ctx context.Context, err error) (*KeyResolution, e
 		}
 	}
 	// encoding/json replaces invalid UTF-8 with U+FFFD. Resolving the altered key would report a payment as void.
-	if failure == nil || failure.Key == "" || failure.Partition < 1 || strings.Contains(failure.Key, "\ufffd") {
+	if failure == nil || failure.Key == "" || failure.Partition == 0 || strings.Contains(failure.Key, "\ufffd") {
 		cause := errors.New("the error does not identify a key and a partition")
 		return nil, c.writeError("", invalid(cause, "repeat the call, or resolve its key in its partition"))
+	}
+	if failure.Partition == AllPartitions {
+		return (&Client{backend: c.backend, partition: 1}).Resolve(ctx, failure.Key)
 	}
 	return c.Partition(failure.Partition).Resolve(ctx, failure.Key)
 }

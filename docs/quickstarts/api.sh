@@ -30,9 +30,11 @@ api() (
       else select(.offset or .items or .results or (.kind | IN("committed", "void", "not-yet"))) | "OK"
       end' "$body" 2>/dev/null) || code=
     case $http:$code in
-      200:OK) cat "$body" && echo; exit 0 ;;
+      200:OK) cat "$body" && echo
+        jq -e 'all(.results[]?; .ok)' "$body" >/dev/null || unknown 'a transfer of the batch failed: check each result'
+        exit 0 ;;
       *:DECLINED | *:VOID) cat "$body" && echo; exit 2 ;;
-      *:KEY_REUSED) unknown "the key belongs to a different write, which may be this payment: $(cat "$body")" ;;
+      *:KEY_REUSED) unknown "the key belongs to a write that may be this payment: $(cat "$body")" ;;
       *:ALREADY_PAID) cat "$body" && echo; exit 4 ;;
       *:WRONG_CLUSTER) break ;;
       *: | 408:* | 429:* | 5??:*) [ $backoff != last ] || break ;;

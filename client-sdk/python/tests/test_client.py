@@ -225,9 +225,9 @@ class ClientTest(unittest.TestCase):
                     ledger.request("POST", "/v1/transfers", key=key)
                 self.assertEqual("resolve" in raised.exception.hint, key != "")
 
-    def test_a_test_ledger_can_be_strict_and_scoped(self) -> None:
+    def test_a_test_ledger_can_be_scoped_and_ignores_a_retired_argument(self) -> None:
         with (
-            TestLedger(strict_level=2) as server,
+            TestLedger(strict_level=3) as server,
             Ledgerline(server.url) as admin,
             Ledgerline(server.scoped_url("cards")) as cards,
         ):
@@ -239,16 +239,26 @@ class ClientTest(unittest.TestCase):
                 cards.release(key="wrong-prefix", hold="h")
             self.assertIn("keep the key, or call", raised.exception.hint)
             self.assertNotIn("with the same key", raised.exception.hint)
-            with self.assertLogs("ledgerline_client", "WARNING"):
-                self.assertRaisesRegex(Unsettled, "INVALID", admin.release, key="order-undefined", hold="h")
-
-    def test_none_as_the_amount_of_a_capture_warns_once(self) -> None:
-        self.ledger.hold(key="unlimited", from_="bank", to=self.account, amount=9)
         with self.assertLogs("ledgerline_client", "WARNING") as logs:
             for _ in range(2):
-                self.ledger.capture(key="unlimited-capture", hold="unlimited", amount=None)
-        self.assertRegex("\n".join(logs.output), "^.*amount is None.*$")
-        self.assertTrue(self.ledger.capture(key="unlimited-capture", hold="unlimited").duplicate)
+                self.assertRaises(FileNotFoundError, TestLedger, strict_level=0, command=["no-such-program"])
+        self.assertRegex("\n".join(logs.output), "^.*strict_level has no effect.*$")
+        self.assertRaisesRegex(TypeError, "partition'", TestLedger, partition=2)
+
+    def test_none_does_not_lift_the_limit_of_a_capture_a_hold_or_a_condition(self) -> None:
+        untyped: Any = self.ledger
+        leg = {"from_": "bank", "to": self.account, "amount": 9}
+        untyped.hold(key="unlimited", **leg, at_least=None)
+        self.assertRaisesRegex(Unsettled, "`max` is null", untyped.open, id="capped", asset="X", max=None)
+        for write, fields in (
+            (untyped.capture, {"hold": "unlimited", "amount": None}),
+            (untyped.hold, {**leg, "up_to": True, "at_least": None}),
+            (untyped.submit, {"type": "t", "operations": [{"require": {"account": "bank", "balance": {"gte": None}}}]}),
+        ):
+            with self.assertRaisesRegex(Unsettled, "is null.*keep the key") as raised:
+                write(key="unlimited-capture", **fields)
+            self.assertEqual((raised.exception.key, raised.exception.retryable), ("unlimited-capture", False))
+        self.assertFalse(self.ledger.capture(key="unlimited-capture", hold="unlimited").duplicate)
 
     def test_a_scoped_caller_refunds_with_reverse_keys(self) -> None:
         self.ledger.transfer(key="sale:1", legs=[{"sources": [{"account": "bank"}], "to": self.account, "amount": 9}])

@@ -34,8 +34,11 @@ export interface Field {
   readonly type: FieldType;
   /** False if the field can be absent or null. */
   readonly isRequired: boolean;
-  /** Set if omitting it lifts a limit on money, so that a client must not silently treat null as absent. */
-  readonly onNull?: 'refuse' | 'warn' | undefined;
+  /**
+   * Set if omitting it lifts a limit on money, so that a client must not treat null as absent. With `send`, the gateway
+   * refuses it, and reports that an earlier attempt may have paid.
+   */
+  readonly onNull?: 'refuse' | 'send' | undefined;
   /** Its row in `ADDED_RESPONSE_FIELDS`, from 1. Otherwise 0. */
   readonly revision?: number;
 }
@@ -76,11 +79,10 @@ const JSON_NOTES = [
   / An RFC 3339 time is also accepted\./,
 ];
 
-/** Null is a valid `min` or `max`. */
 const LIMIT_NAMES = Object.values(OPERATION_FIELDS).flatMap((fields) =>
   fields.filter((field) => limitsMoney(field) && field.type !== 'limit').map(({ name }) => name),
 );
-/** The limits for which every release has refused null. Released programs may pass it for the others. */
+/** The limits for which every release has refused null. No such call can have paid. */
 const REFUSES_NULL = /^(Source\.(atMost|keep)$|Revers\w+\.amounts?$|(LegRequest|\w*Transfer\w*)\.(sources|atLeast)$)/;
 /** One row for each release that extends a released response. These fields come last, so constructors stay valid. */
 const ADDED_RESPONSE_FIELDS = [['partlyReverses', 'reinstates', 'refundedLegs', 'reversible', 'reversalOffsets']];
@@ -98,7 +100,7 @@ export function describeModels(names: readonly string[]): Model[] {
       doc: JSON_NOTES.reduce((doc, note) => doc.replace(note, ''), field.description ?? ''),
       type: typeOf(withoutNull(field)),
       isRequired: schema.required?.includes(fieldName) === true && withoutNull(field) === field,
-      onNull: REFUSES_NULL.test(`${name}.${fieldName}`) ? ('refuse' as const) : isLimit(schema, fieldName) ? ('warn' as const) : undefined,
+      onNull: REFUSES_NULL.test(`${name}.${fieldName}`) ? ('refuse' as const) : isLimit(schema, fieldName) ? ('send' as const) : undefined,
       revision: ADDED_RESPONSE_FIELDS.findIndex((row) => row.includes(fieldName)) + 1,
     }));
     fields.sort((a, b) => a.revision - b.revision);
@@ -128,6 +130,8 @@ function isLimit({ additionalProperties, required = [], properties = {} }: Schem
   if (additionalProperties !== false || required.includes(name)) return false;
   // A transfer needs its `amount`, unless it has `legs`.
   if (name === 'amount' && 'legs' in properties) return false;
+  // A new account has no maximum by default, whereas its default minimum is safe, and an update keeps both.
+  if (name === 'max') return 'asset' in properties;
   // `status` is a condition in `require`, but a setting in `update`.
   if (name === 'status' && !('balance' in properties)) return false;
   return LIMIT_NAMES.includes(name) || properties[name]?.['x-ledgerline-type'] === 'amount';

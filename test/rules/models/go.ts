@@ -46,6 +46,8 @@ function fieldType({ isRequest, name: model }: Model, { name, type, isRequired, 
   if (onNull !== undefined && type.kind === 'list') return `*${typeName(type)}`;
   // An unset `Amount` would be omitted, which refunds everything.
   if (isRequest && model.startsWith('Revers') && name === 'amount') return 'Part';
+  // Unlike an omitted field, an unset `Amount` in an interface is not nil.
+  if (onNull !== undefined && type.kind === 'amount') return 'OptionalAmount';
   const isZeroValid = isRequest
     ? type.kind === 'integer' || ['value', 'record'].includes(name)
     : ['operation', 'restoredOffset'].includes(name);
@@ -62,7 +64,8 @@ function comment(model: Model, text: string, indent = ''): string {
 
 function fieldText(model: Model, field: Field): string {
   const values = field.type.kind === 'enum' ? ` Known values: ${field.type.values.map((value) => `"${value}"`).join(', ')}.` : '';
-  return `${comment(model, field.doc + values, '\t')}\t${fieldName(field.name)} ${fieldType(model, field)} \`json:"${field.name}"\`\n`;
+  const sendsEmpty = field.type.kind === 'limit' && field.onNull !== undefined ? ' empty:"null"' : '';
+  return `${comment(model, field.doc + values, '\t')}\t${fieldName(field.name)} ${fieldType(model, field)} \`json:"${field.name}"${sendsEmpty}\`\n`;
 }
 
 /** Blank lines separate the fields, so that gofmt has no columns to align. */
@@ -71,7 +74,9 @@ function modelText(model: Model): string {
   const fields = model.fields.filter((field) => !model.isRequest || field.name !== 'partition').map((field) => fieldText(model, field));
   const doc = comment(model, `${name} is the API's ${model.name} object. ${model.doc}`);
   const marshal = `\n// MarshalJSON omits unset fields.\nfunc (m ${name}) MarshalJSON() ([]byte, error) {\n\treturn marshalRequest(m)\n}\n`;
-  return `${doc}type ${name} struct {\n${fields.join('\n')}}\n${model.isRequest ? marshal : ''}`;
+  const hasInterface = model.fields.some((field) => fieldType(model, field) === 'OptionalAmount');
+  const unmarshal = `\n// UnmarshalJSON implements json.Unmarshaler.\nfunc (m *${name}) UnmarshalJSON(data []byte) error {\n\ttype plain ${name}\n\treturn unmarshalRequest(data, (*plain)(m))\n}\n`;
+  return `${doc}type ${name} struct {\n${fields.join('\n')}}\n${model.isRequest ? marshal : ''}${hasInterface ? unmarshal : ''}`;
 }
 
 export const emit: Emitter = () => ({

@@ -4,7 +4,7 @@ import { ROUTES } from '../../../rpc/http/api.ts';
 import { describeModels, type Emitter, type Field, type FieldType, type Model, type Scalar } from './description.ts';
 
 /** The method of `Params` that sets a limit, and the note for its documentation. */
-const NULL_CHECKS = { refuse: ['withNonNull', ' It cannot be null.'], warn: ['withLimit', ' Null logs a warning.'] };
+const NULL_CHECKS = { refuse: ['withNonNull', ' It cannot be null.'], send: ['withLimit', ' Null is refused if it would lift the limit.'] };
 
 const COLUMNS_MAX = 120;
 const COMPONENTS = [

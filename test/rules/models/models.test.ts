@@ -42,11 +42,12 @@ test('amounts, limits, times and keys have their own types, and a nullable field
   );
 });
 
-test('the clients warn of null in every limit for which they do not refuse it, except `min` and `max`', () => {
-  const warned = describeModels(['TransactionRequest']).flatMap(({ name: model, fields }) =>
-    fields.filter(({ onNull }) => onNull === 'warn').map(({ name }) => `${model}.${name}`),
+test('the clients send null in every other field where omitting it lifts a limit', () => {
+  const sent = describeModels(['TransactionRequest']).flatMap(({ name: model, fields }) =>
+    fields.filter(({ onNull }) => onNull === 'send').map(({ name }) => `${model}.${name}`),
   );
-  assert.deepEqual(warned, [
+  assert.deepEqual(sent, [
+    'NewAccount.max',
     'HoldOperation.atLeast',
     'CaptureOperation.amount',
     ...['eq', 'gte', 'lte'].map((name) => `AmountBounds.${name}`),

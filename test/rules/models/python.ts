@@ -96,7 +96,7 @@ function absent({ kind }: FieldType): string {
 function declarations(fields: readonly Field[], model: Model): string[] {
   return fields.flatMap(({ name, type, doc, isRequired, onNull, revision }) => {
     const byDefault = absent(type) === 'None' ? 'None' : `field(default_factory=${type.kind === 'list' ? 'list' : 'dict'})`;
-    const isNullable = !isRequired && onNull !== 'refuse' && (model.isRequest || absent(type) === 'None');
+    const isNullable = !isRequired && onNull === undefined && (model.isRequest || absent(type) === 'None');
     return [
       `    ${snakeCase(name)}: ${annotation(type, model)}${isNullable ? ' | None' : ''}${revision ? ` = ${byDefault}` : ''}`,
       ...docstring(doc),
@@ -143,7 +143,7 @@ function request(model: Model): string[] {
   return [
     ...variants(model).flatMap(typedDict),
     `_encode_${snakeCase(model.name)} = _values.object_encoder(`,
-    ...fields.filter(({ onNull }) => onNull).map(({ name, onNull }) => `    ("${snakeCase(name)}", _empty_limits.${onNull}),`),
+    ...fields.filter(({ onNull }) => onNull).map(({ name, onNull }) => `    ("${snakeCase(name)}", "${onNull}"),`),
     ...fields.map(({ name, type }) => `    ${snakeCase(name)}=("${name}", ${encoder(type)}),`),
     ')',
   ];
@@ -172,8 +172,7 @@ function response(model: Model): string[] {
 }
 
 function file(doc: string, imports: readonly string[], classes: readonly string[][]): string {
-  const modules = ['_empty_limits', '_values'].filter((name) => classes.flat().some((line) => line.includes(`${name}.`)));
-  const header = [NOTICE, `"""${doc}"""`, '', ...imports, '', `from . import ${modules.join(', ')}`];
+  const header = [NOTICE, `"""${doc}"""`, '', ...imports, '', 'from . import _values'];
   return `${[header, ...classes].map((lines) => lines.join('\n')).join('\n\n\n')}\n`;
 }
 

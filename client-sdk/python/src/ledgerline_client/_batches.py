@@ -49,8 +49,6 @@ class Batches:
         items = list(map(_encode_batch_transfer, transfers))
         for start in range(0, len(items), _BATCH_TRANSFERS_MAX):
             self._add(items[start : start + _BATCH_TRANSFERS_MAX])
-        for batch in self._batches:
-            config.key_warnings.inspect(batch.keys)
 
     def _add(self, items: list[Any]) -> None:
         body = serialize({"transfers": items})

@@ -15,7 +15,6 @@ from ._batches import Batches, Results, Statuses
 from ._config import Config
 from ._errors import LedgerlineError
 from ._events import Events
-from ._other_partitions import OtherPartitions
 from ._routes import Routes
 from ._tls import FilePath
 from ._transport import Tail, Transport
@@ -74,14 +73,12 @@ class Ledgerline:
             owns_http=http_client is None,
         )
         self._transport = Transport(self._config, http_client)
-        self._routes = Routes()
-        self._is_partition_chosen = False
+        self._routes = Routes(is_chosen=False)
 
     def partition(self, number: int) -> Self:
-        """Returns a client for a partition other than 1. It shares the connections, so `close` closes both."""
+        """Returns a client for only this partition. It shares the connections, so `close` closes both."""
         client = copy.copy(self)
         client._routes = Routes(number)
-        client._is_partition_chosen = True
         return client
 
     @overload
@@ -127,7 +124,7 @@ class Ledgerline:
         return self._transport.call(self._routes.write("adjustments", key, fields))
 
     def capture(self, *, key: str, **fields: Unpack[params.CaptureRequest]) -> models.Receipt:
-        """Posts `amount`, or else the whole hold, and releases the remainder unless `keep_rest` is true."""
+        """Posts `amount`, or the whole hold if it is omitted, and releases the rest unless `keep_rest` is true."""
         return self._transport.call(self._routes.write("captures", key, fields))
 
     def release(self, *, key: str, **fields: Unpack[params.ReleaseRequest]) -> models.Receipt:
@@ -145,18 +142,10 @@ class Ledgerline:
     def resolve(self, key: Key | LedgerlineError) -> models.KeyResolution:
         """Finds the write that committed under a key, or voids the key so that none can.
 
-        Pass the error of the write, which has its key and its partition. A plain key refers to this partition.
-        If none was chosen, and a void key is used in another partition, a warning is logged.
-        A decline has the kind `void`, and its reason is in `declined`.
+        Pass the error of the write, which has its key and its partition. A plain key is resolved in all partitions,
+        unless `partition` has chosen one. A decline has the kind `void`, and its reason is in `declined`.
         """
-        resolution = self._transport.call(self._routes.resolve(key))
-        if resolution.kind == "void" and not self._is_partition_chosen and not isinstance(key, LedgerlineError):
-            others = OtherPartitions(self._config, self._routes, key)
-            try:
-                others.report(self._transport.run(others.attempts))
-            except LedgerlineError as error:
-                others.report(error)
-        return resolution
+        return self._transport.call(self._routes.resolve(key))
 
     def get(self, id: str, **filters: Unpack[_filters.Past]) -> models.Account | None:
         """Returns an account, or `None` if it does not exist."""

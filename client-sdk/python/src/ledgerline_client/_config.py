@@ -8,7 +8,6 @@ from pathlib import Path
 import httpx
 
 from ._gateway_choice import GatewayChoice
-from ._key_warnings import KeyWarnings
 from ._tls import FilePath, Tls
 
 _ATTEMPT_SECONDS = 15.0  # Longer than the gateway's own default timeout.
@@ -49,7 +48,6 @@ class Config:
         self.owns_http = owns_http
         self.is_closed = False
         self.gateways = GatewayChoice(len(self.urls))
-        self.key_warnings = KeyWarnings()
         self.authorization: str | None = None
         self.load_token = token if callable(token) else None
         self.has_token_file = token_file is not None

@@ -15,7 +15,7 @@ class LedgerlineError(Exception):
         code: The gateway's error code. Without a response from a gateway, it is usually `UNAVAILABLE`.
         hint: The next step.
         key: The idempotency key of a write.
-        partition: The partition of the call.
+        partition: The partition of the call, or 0 if `resolve` covered all.
         retryable: Whether the same call can succeed later without a correction.
         problem: The gateway's problem document, or an empty mapping.
         offset: The offset that the problem refers to.
@@ -83,7 +83,7 @@ class Voided(LedgerlineError):
 
 
 class KeyReused(LedgerlineError):
-    """A different request used the key, at `offset`. The payment may have been made."""
+    """The transaction at `offset` has the key. It may be this payment, or even an earlier attempt of this call."""
 
 
 class AlreadyPaid(LedgerlineError):

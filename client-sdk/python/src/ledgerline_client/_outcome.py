@@ -78,8 +78,10 @@ class Failure(Exception):
             step = "repeat the call" if self.retryable else "correct the cause, and repeat the call"
             step += "" if key is None else f" with the same key {key!r}"
             message = f"outcome unknown: {message}"
-            # The key itself may be forbidden. The gateway then explains how to settle it before using another.
-            if self.code != "FORBIDDEN" or "Idempotency-Key" not in hint:
+            # The key itself may be the mistake. The gateway then explains how to settle it before using another.
+            is_forbidden = self.code == "FORBIDDEN" and "Idempotency-Key" in hint
+            is_refused = self.code == "INVALID" and self.problem.get("outcome") == "unknown"
+            if not is_forbidden and not is_refused:
                 hint = f"{hint}; {step}" if hint and self.status < 500 else step
         hint = hint or "check the URLs, the credentials and the gateways, and repeat the call"
         error = kind(
@@ -119,8 +121,6 @@ class Attempts(Generic[T]):
         """Set while an attempt waits for its gateway."""
         self._untrusted_gateways: set[int] = set()
         self.reset(has_connected=False)
-        if call.sends_key:
-            config.key_warnings.inspect([cast(str, call.key)])
 
     def reset(self, *, has_connected: bool = True) -> None:
         self._backoff = Backoff()

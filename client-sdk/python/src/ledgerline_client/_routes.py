@@ -15,6 +15,7 @@ Fields = Mapping[str, Any]
 Pages = Callable[[str | None], Call[tuple[list[T], str | None]]]
 """Returns the call for a cursor. Its result is the items and the next cursor."""
 
+_ALL_PARTITIONS = 0
 _KEY_CHARACTERS_MAX = 64
 _PAGE_ITEMS_MAX = 1000
 _WRITES = {
@@ -41,10 +42,11 @@ _QUERY_NAMES = {
 
 
 class Routes:
-    def __init__(self, partition: int = 1) -> None:
+    def __init__(self, partition: int = 1, *, is_chosen: bool = True) -> None:
         if not isinstance(partition, int) or isinstance(partition, bool) or partition < 1:
             raise ValueError(f"a partition is an int from 1, not {partition!r}")
         self.partition = int(partition)
+        self._is_chosen = is_chosen
 
     def check_keys(self, keys: Sequence[str]) -> None:
         """Checks keys without spaces or quotes together, which is several times faster."""
@@ -68,7 +70,7 @@ class Routes:
         ):
             return
         raise Unsettled(
-            f"the key {key!r} is not 1 to 64 printable ASCII characters without outer spaces or enclosing quotes",
+            f"the key {key!r:.80} is not 1 to 64 printable ASCII characters without outer spaces or enclosing quotes",
             code="INVALID",
             hint="it may already be paid through another client: resolve it before you use a new key"
             if key
@@ -100,19 +102,20 @@ class Routes:
         if isinstance(key, LedgerlineError):
             if key.key is None:
                 raise ValueError("the error has no key: repeat the call, or resolve its key in its partition") from key
-            return Routes(key.partition).resolve(key.key)
+            routes = Routes(is_chosen=False) if key.partition == _ALL_PARTITIONS else Routes(key.partition)
+            return routes.resolve(key.key)
+        partition = self.partition if self._is_chosen else _ALL_PARTITIONS
 
         def decode(json: Any) -> models.KeyResolution:
             resolution = models._decode_key_resolution(json)
-            if resolution.kind not in ("committed", "void") or resolution.partition not in (None, self.partition):
-                raise ValueError("not a resolution in this partition")
+            if resolution.kind not in ("committed", "void"):
+                raise ValueError("not a resolution")
+            if self._is_chosen and resolution.partition not in (None, partition):
+                raise ValueError("a resolution in another partition")
             return resolution
 
-        return Call("POST", self.target("keys/-/resolve", _key(key)), self.partition, decode, b"{}", key)
-
-    def partition_of(self, key: Key) -> Call[int]:
-        """Looks up a used key in all partitions. A payment takes precedence over a void."""
-        return Call("GET", _target("/v1/keys/-", _key(key)), self.partition, lambda json: int(json["partition"]))
+        target = _target("/v1/keys/-/resolve", {**_key(key), "partition": partition or None})
+        return Call("POST", target, partition, decode, b"{}", key)
 
     def get(self, id: str, filters: Fields) -> Call[models.Account | None]:
         return self._lookup("accounts/-", _id(id) | query_of(filters, _filters.Past), models._decode_account)
@@ -153,8 +156,9 @@ class Routes:
         if key is not None:
             self.check_key(key)
         method, query = method.upper(), dict(query or {})
-        # Some routes reject the parameter, so the default partition is implicit.
-        if self.partition != 1 and query.get("partition") is None:
+        # Routes about the whole cluster reject the parameter. Those about keys and grants default to all partitions.
+        is_narrowed = self._is_chosen and path.startswith(("/v1/keys/", "/v1/grants/"))
+        if (self.partition != 1 or is_narrowed) and query.get("partition") is None:
             query["partition"] = self.partition
         routes = Routes(int(query.get("partition") or (isinstance(body, dict) and body.get("partition")) or 1))
 

@@ -5,7 +5,7 @@ from base64 import b64decode, b64encode
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass
 from datetime import datetime, timedelta, timezone
-from typing import Any
+from typing import Any, Literal
 
 
 @dataclass(frozen=True)
@@ -27,16 +27,17 @@ def serialize(body: object) -> bytes:
 
 
 def object_encoder(
-    *limits: tuple[str, Callable[[str], None]], **fields: tuple[str, Encoder | None]
+    *limits: tuple[str, Literal["refuse", "send"]], **fields: tuple[str, Encoder | None]
 ) -> Callable[[Mapping[str, object]], dict[str, Any]]:
     """`fields` has the JSON name and the encoder of each parameter. The encoder `str` only checks the type.
 
-    `limits` has each parameter that limits money, and the function that reports `None` for it.
+    `limits` has each parameter that limits money, which must not be omitted if it is `None`. Either the encoder
+    refuses that, or it sends null, which the gateway refuses with an unknown outcome.
     """
     on_none = dict(limits)
 
     def encode(params: Mapping[str, object]) -> dict[str, Any]:
-        members = {}
+        members: dict[str, Any] = {}
         for param, value in params.items():
             try:
                 name, convert = fields[param]
@@ -44,7 +45,10 @@ def object_encoder(
                 raise TypeError(f"unknown parameter {param!r}: expected one of {', '.join(fields)}") from None
             if value is None:
                 if param in on_none:
-                    on_none[param](param)
+                    if on_none[param] == "refuse":
+                        raise TypeError(f"{param} cannot be None: pass a value, or omit the parameter for its default")
+                    if param != "at_least" or params.get("up_to"):
+                        members[name] = None
                 continue
             if convert is None or (convert is str and isinstance(value, str)):
                 members[name] = value
@@ -84,13 +88,13 @@ def encode_tags(tags: Mapping[str, object]) -> dict[str, object]:
 def encode_amount(amount: object) -> str:
     if isinstance(amount, int) and not isinstance(amount, bool):
         return str(int(amount))
-    raise TypeError(f"an amount is an int in the smallest unit, such as 1250 for 12.50 in EUR/2, not {amount!r}")
+    raise TypeError(f"an amount is an int in the smallest unit, such as 1250 for 12.50 in EUR/2, not {amount!r:.80}")
 
 
 def encode_amounts(amounts: Iterable[object]) -> list[str]:
     """A mapping, a set and bytes also yield integers, but not the amounts in the order of the legs."""
     if isinstance(amounts, Mapping | set | frozenset | bytes | bytearray) or not isinstance(amounts, Iterable):
-        raise TypeError(f"amounts is a list with one int for each leg of the original, not {amounts!r}")
+        raise TypeError(f"amounts is a list with one int for each leg of the original, not {amounts!r:.80}")
     return [encode_amount(amount) for amount in amounts]
 
 

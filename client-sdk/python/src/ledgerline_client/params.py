@@ -5,7 +5,7 @@ from collections.abc import Mapping, Sequence
 from datetime import datetime
 from typing import Any, Literal, TypedDict
 
-from . import _empty_limits, _values
+from . import _values
 
 
 class _OpenAccountRequest(TypedDict):
@@ -21,7 +21,7 @@ class OpenAccountRequest(_OpenAccountRequest, total=False):
     min: int | Literal["none"] | None
     """The lowest allowed available balance, or `none` for no limit. Default: 0. A limit may be negative, and is in
     the smallest unit of the asset."""
-    max: int | Literal["none"] | None
+    max: int | Literal["none"]
     """The highest allowed balance, or `none` for no limit. Default: `none`. A limit may be negative, and is in the
     smallest unit of the asset."""
     metadata: Mapping[str, Any] | None
@@ -38,6 +38,7 @@ class OpenAccountRequest(_OpenAccountRequest, total=False):
 
 
 _encode_open_account_request = _values.object_encoder(
+    ("max", "send"),
     id=("id", str),
     asset=("asset", str),
     min=("min", _values.encode_limit),
@@ -63,7 +64,7 @@ class NewAccount(_NewAccount, total=False):
     min: int | Literal["none"] | None
     """The lowest allowed available balance, or `none` for no limit. Default: 0. A limit may be negative, and is in
     the smallest unit of the asset."""
-    max: int | Literal["none"] | None
+    max: int | Literal["none"]
     """The highest allowed balance, or `none` for no limit. Default: `none`. A limit may be negative, and is in the
     smallest unit of the asset."""
     metadata: Mapping[str, Any] | None
@@ -71,6 +72,7 @@ class NewAccount(_NewAccount, total=False):
 
 
 _encode_new_account = _values.object_encoder(
+    ("max", "send"),
     id=("id", str),
     asset=("asset", str),
     min=("min", _values.encode_limit),
@@ -160,8 +162,8 @@ class Source(_Source, total=False):
 
 
 _encode_source = _values.object_encoder(
-    ("at_most", _empty_limits.refuse),
-    ("keep", _empty_limits.refuse),
+    ("at_most", "refuse"),
+    ("keep", "refuse"),
     account=("account", str),
     at_most=("atMost", _values.encode_amount),
     keep=("keep", _values.encode_amount),
@@ -211,8 +213,8 @@ class SourcedLegRequest(_SourcedLegRequest, total=False):
 
 
 _encode_leg_request = _values.object_encoder(
-    ("sources", _empty_limits.refuse),
-    ("at_least", _empty_limits.refuse),
+    ("sources", "refuse"),
+    ("at_least", "refuse"),
     from_=("from", str),
     to=("to", str),
     amount=("amount", _values.encode_amount),
@@ -262,8 +264,8 @@ class TransferRequest(TypedDict, total=False):
 
 
 _encode_transfer_request = _values.object_encoder(
-    ("sources", _empty_limits.refuse),
-    ("at_least", _empty_limits.refuse),
+    ("sources", "refuse"),
+    ("at_least", "refuse"),
     from_=("from", str),
     to=("to", str),
     amount=("amount", _values.encode_amount),
@@ -322,8 +324,8 @@ class BatchTransfer(_BatchTransfer, total=False):
 
 
 _encode_batch_transfer = _values.object_encoder(
-    ("sources", _empty_limits.refuse),
-    ("at_least", _empty_limits.refuse),
+    ("sources", "refuse"),
+    ("at_least", "refuse"),
     key=("key", str),
     from_=("from", str),
     to=("to", str),
@@ -362,7 +364,7 @@ class HoldRequest(_HoldRequest, total=False):
     once."""
     up_to: bool | None
     """Reserves as much of `amount` as the limits allow."""
-    at_least: int | None
+    at_least: int
     """With `up_to`, the smallest amount to reserve. If the limits allow less, the hold is declined. Default: 1."""
     type: str | None
     """The type of the transaction, 1 to 64 bytes. Default: `ledgerline.account.` and the operation."""
@@ -379,7 +381,7 @@ class HoldRequest(_HoldRequest, total=False):
 
 
 _encode_hold_request = _values.object_encoder(
-    ("at_least", _empty_limits.warn),
+    ("at_least", "send"),
     from_=("from", str),
     to=("to", str),
     amount=("amount", _values.encode_amount),
@@ -443,7 +445,7 @@ class _CaptureRequest(TypedDict):
 class CaptureRequest(_CaptureRequest, total=False):
     """Without `amount`, the whole remaining amount is posted."""
 
-    amount: int | None
+    amount: int
     """An amount in the smallest unit of the asset."""
     keep_rest: bool | None
     """Keeps the remainder on hold."""
@@ -465,7 +467,7 @@ class CaptureRequest(_CaptureRequest, total=False):
 
 
 _encode_capture_request = _values.object_encoder(
-    ("amount", _empty_limits.warn),
+    ("amount", "send"),
     hold=("hold", str),
     amount=("amount", _values.encode_amount),
     keep_rest=("keepRest", None),
@@ -545,8 +547,8 @@ class ReversalRequest(_ReversalRequest, total=False):
 
 
 _encode_reversal_request = _values.object_encoder(
-    ("amount", _empty_limits.refuse),
-    ("amounts", _empty_limits.refuse),
+    ("amount", "refuse"),
+    ("amounts", "refuse"),
     of=("of", _values.encode_key),
     force=("force", None),
     amount=("amount", _values.encode_amount),
@@ -614,8 +616,8 @@ class TransferOperation(TypedDict, total=False):
 
 
 _encode_transfer_operation = _values.object_encoder(
-    ("sources", _empty_limits.refuse),
-    ("at_least", _empty_limits.refuse),
+    ("sources", "refuse"),
+    ("at_least", "refuse"),
     from_=("from", str),
     to=("to", str),
     amount=("amount", _values.encode_amount),
@@ -648,12 +650,12 @@ class HoldOperation(_HoldOperation, total=False):
     once."""
     up_to: bool | None
     """Reserves as much of `amount` as the limits allow."""
-    at_least: int | None
+    at_least: int
     """With `up_to`, the smallest amount to reserve. If the limits allow less, the hold is declined. Default: 1."""
 
 
 _encode_hold_operation = _values.object_encoder(
-    ("at_least", _empty_limits.warn),
+    ("at_least", "send"),
     from_=("from", str),
     to=("to", str),
     amount=("amount", _values.encode_amount),
@@ -695,7 +697,7 @@ class _CaptureOperation(TypedDict):
 class CaptureOperation(_CaptureOperation, total=False):
     """The capture of a hold, which posts all or part of its amount."""
 
-    amount: int | None
+    amount: int
     """An amount in the smallest unit of the asset."""
     keep_rest: bool | None
     """Keeps the remainder on hold."""
@@ -703,7 +705,7 @@ class CaptureOperation(_CaptureOperation, total=False):
 
 
 _encode_capture_operation = _values.object_encoder(
-    ("amount", _empty_limits.warn),
+    ("amount", "send"),
     hold=("hold", str),
     amount=("amount", _values.encode_amount),
     keep_rest=("keepRest", None),
@@ -743,8 +745,8 @@ class ReverseOperation(_ReverseOperation, total=False):
 
 
 _encode_reverse_operation = _values.object_encoder(
-    ("amount", _empty_limits.refuse),
-    ("amounts", _empty_limits.refuse),
+    ("amount", "refuse"),
+    ("amounts", "refuse"),
     of=("of", _values.encode_key),
     force=("force", None),
     amount=("amount", _values.encode_amount),
@@ -756,18 +758,18 @@ _encode_reverse_operation = _values.object_encoder(
 class AmountBounds(TypedDict, total=False):
     """At least one bound. `gte` and `lte` are inclusive."""
 
-    eq: int | None
+    eq: int
     """An amount that may be negative, in the smallest unit of the asset."""
-    gte: int | None
+    gte: int
     """An amount that may be negative, in the smallest unit of the asset."""
-    lte: int | None
+    lte: int
     """An amount that may be negative, in the smallest unit of the asset."""
 
 
 _encode_amount_bounds = _values.object_encoder(
-    ("eq", _empty_limits.warn),
-    ("gte", _empty_limits.warn),
-    ("lte", _empty_limits.warn),
+    ("eq", "send"),
+    ("gte", "send"),
+    ("lte", "send"),
     eq=("eq", _values.encode_amount),
     gte=("gte", _values.encode_amount),
     lte=("lte", _values.encode_amount),
@@ -783,23 +785,23 @@ class RequireOperation(_RequireOperation, total=False):
     """A condition on an account, checked after the earlier operations of the transaction. Unless the account meets
     all of it, the transaction is declined with CONDITION_FAILED."""
 
-    status: Literal["open", "frozen", "closed"] | None
-    balance: AmountBounds | None
+    status: Literal["open", "frozen", "closed"]
+    balance: AmountBounds
     """Bounds on the balance."""
-    available: AmountBounds | None
+    available: AmountBounds
     """Bounds on the available balance."""
-    held_debits: AmountBounds | None
+    held_debits: AmountBounds
     """Bounds on the sum of the open holds from the account."""
-    held_credits: AmountBounds | None
+    held_credits: AmountBounds
     """Bounds on the sum of the open holds to the account."""
 
 
 _encode_require_operation = _values.object_encoder(
-    ("status", _empty_limits.warn),
-    ("balance", _empty_limits.warn),
-    ("available", _empty_limits.warn),
-    ("held_debits", _empty_limits.warn),
-    ("held_credits", _empty_limits.warn),
+    ("status", "send"),
+    ("balance", "send"),
+    ("available", "send"),
+    ("held_debits", "send"),
+    ("held_credits", "send"),
     account=("account", str),
     status=("status", None),
     balance=("balance", _encode_amount_bounds),

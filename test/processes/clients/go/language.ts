@@ -28,11 +28,11 @@ export const language: Language = {
       scenario: 'refund-of-nothing',
     },
     {
-      name: 'warning-for-every-key',
-      file: 'key_warnings.go',
-      correct: ' && w.claim(i)',
-      planted: ' && i >= 0',
-      scenario: 'key-with-missing-value',
+      name: 'key-resolved-only-in-partition-1',
+      file: 'writes.go',
+      correct: 'call.query.Del("partition")',
+      planted: 'call.query.Set("partition", "1")',
+      scenario: 'key-paid-in-another-partition',
     },
     {
       name: 'every-cancellation-moves',

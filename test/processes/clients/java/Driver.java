@@ -33,12 +33,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.logging.Logger;
 import java.util.stream.StreamSupport;
 import ledgerline.model.AccountQuery;
 import ledgerline.model.AccountUpdate;
@@ -64,8 +62,6 @@ import ledgerline.model.Transfer;
 /** The conformance driver. It is in the client's package so that it can shorten a tail's silence limit. */
 public final class Driver {
   private static final Map<String, Ledgerline> CLIENTS = new ConcurrentHashMap<>();
-  private static final Logger LOG = Logger.getLogger("ledgerline");
-  private static final List<String> WARNINGS = new CopyOnWriteArrayList<>();
   private static final ObjectMapper JSON = new ObjectMapper().registerModule(new SimpleModule()
       .addSerializer(BigInteger.class, ToStringSerializer.instance)
       .addSerializer(Instant.class, new StdDelegatingSerializer(new StdConverter<Instant, Long>() {
@@ -103,7 +99,6 @@ public final class Driver {
   }
 
   public static void main(String[] args) throws IOException {
-    LOG.setFilter(record -> !WARNINGS.add(record.getMessage()));
     var input = new BufferedReader(new InputStreamReader(System.in, UTF_8));
     var output = new PrintStream(System.out, true, UTF_8);
     var timer = Executors.newSingleThreadScheduledExecutor();
@@ -272,7 +267,6 @@ public final class Driver {
           .withOperations(args.list("operations", Driver::operation)));
       case "resolve" -> ledger.resolve(key);
       case "resolveError" -> invoke(ledger, "resolve", deserialize(args.text("error")));
-      case "warnings" -> WARNINGS.stream().filter(line -> line.contains(prefix)).toList();
       case "transaction" -> ledger.transaction(key);
       case "getState" -> ledger.getState(key);
       case "get" -> ledger.get(id);

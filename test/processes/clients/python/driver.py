@@ -4,7 +4,6 @@ import asyncio
 import dataclasses
 import inspect
 import json
-import logging.handlers
 import pickle
 import queue
 import re
@@ -24,8 +23,6 @@ from ledgerline_client import AsyncLedgerline, GeneratedKey, Ledgerline, Ledgerl
 IS_ASYNC = sys.argv[1] == "python-async"
 AMOUNTS = re.compile("amount|balances?|available|(held_)?(debits|credits)|min|max|captured|opening|closing|reversible")
 clients = {}
-log = logging.handlers.BufferingHandler(capacity=10_000)
-logging.getLogger("ledgerline_client").addHandler(log)
 interruptible_calls = queue.SimpleQueue()
 
 
@@ -145,8 +142,6 @@ async def perform(request):
     if method == "connect":
         clients[request["client"]] = connect(args)
         return None
-    if method == "warnings":
-        return [record.getMessage() for record in log.buffer if args["prefix"] in record.getMessage()]
     if method == "resolve_error":
         method, args = "resolve", {"key": deserialize(args["error"])}
     if "cancelAfterMs" in request and IS_ASYNC:

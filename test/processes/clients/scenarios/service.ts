@@ -1,11 +1,11 @@
 // What happens around the calls of a service: task queues, its own timeouts, renewed certificates and faulty keys.
-import { LEG, PAY, problem, type Scenario, type Step, type TlsFiles, UNFUNDED } from './scenario.ts';
+import { PAY, POSITIVE, problem, RESET_AFTER_COMMIT, type Scenario, type Step, type TlsFiles, UNFUNDED } from './scenario.ts';
 
 /** On the client of partition 1. */
 const RESOLVE_ERROR = { method: 'resolveError', args: { error: '<last error>' } };
 const IN_DOUBT = { ...PAY, partition: 2, error: { kind: 'Unsettled', key: '@pay', partition: 2 } };
+const HAS_PAID = { kind: 'KeyReused', offset: POSITIVE, text: /^(?!.*replaces).*has paid.*earlier attempt of this request/s };
 const REFUSED = problem(403, 'FORBIDDEN');
-const WARNINGS = { method: 'warnings', args: { prefix: '@' } };
 
 function paysAs(caller: string, key: string, files: TlsFiles): Step[] {
   return [
@@ -16,28 +16,36 @@ function paysAs(caller: string, key: string, files: TlsFiles): Step[] {
 
 const RESOLVE_VOID = { method: 'resolve', key: '@pay', value: { kind: 'void' } };
 
+const RESOLVE_PAID = { ...RESOLVE_VOID, value: { kind: 'committed', partition: 2 } };
+
 export const PAID_ELSEWHERE: Scenario = {
-  name: 'void-key-paid-elsewhere',
+  name: 'key-paid-in-another-partition',
   steps: [
     { ...PAY, partition: 2 },
-    { ...RESOLVE_VOID, partition: 1, attemptsMax: 1 },
+    RESOLVE_PAID,
+    { ...RESOLVE_VOID, partition: 1 },
+    RESOLVE_PAID,
     { ...RESOLVE_VOID, key: '@unused' },
-    { ...WARNINGS, value: [] },
-    RESOLVE_VOID,
-    { ...WARNINGS, value: [/void in partition 1, but is used in partition 2/] },
+    { ...PAY, key: '@unused', partition: 2, error: { kind: 'Voided' } },
   ],
 };
 
 export const SERVICE_SCENARIOS: readonly Scenario[] = [
   PAID_ELSEWHERE,
   {
-    name: 'void-key-with-failed-lookup',
+    name: 'serialized-error-of-resolve-in-all-partitions',
     steps: [
-      { ...RESOLVE_VOID, faults: [{ kind: 'pass' }, REFUSED] },
-      { ...WARNINGS, value: [] },
-      { ...RESOLVE_VOID, faults: [{ kind: 'pass' }, problem(400, 'INVALID', {}, { detail: 'in several partitions' })] },
-      { ...RESOLVE_VOID, faults: [{ kind: 'pass' }], otherwise: { kind: 'silence' } },
-      { ...WARNINGS, value: [/in several partitions/, /may be used in another/] },
+      { ...PAY, partition: 2 },
+      { method: 'resolve', key: '@pay', faults: [REFUSED], error: { kind: 'Unsettled', key: '@pay' } },
+      { ...RESOLVE_ERROR, partition: 1, value: RESOLVE_PAID.value },
+    ],
+  },
+  {
+    name: 'key-with-a-space-or-a-plus',
+    steps: [
+      { ...PAY, key: '@a+b' },
+      { ...RESOLVE_VOID, key: '@a b' },
+      { method: 'resolve', key: '@a+b', value: { kind: 'committed' } },
     ],
   },
   {
@@ -111,12 +119,17 @@ export const SERVICE_SCENARIOS: readonly Scenario[] = [
   {
     name: 'key-with-missing-value',
     steps: [
-      ...['@vanilla', '@Nonesuch', '@annulled', '@none', '@null7', '@100%'].map((key) => ({ ...PAY, key })),
-      { ...WARNINGS, value: [] },
-      ...['@payout_None', '@other-None', '@refund:<nil>', '@null-1', '@a%!d(MISSING)'].map((key) => ({ ...PAY, key })),
-      { method: 'transferMany', args: { transfers: ['@fee', '@fee.undefined'].map((key) => ({ key, ...LEG })) } },
-      { ...WARNINGS, value: [/payout_None/, /refund:<nil>/, /null-1/, /MISSING/, /fee.undefined/] },
+      ...['@vanilla', '@Nonesuch', '@annulled', '@null7', '@100%'].map((key) => ({ ...PAY, key, faults: [RESET_AFTER_COMMIT] })),
+      ...['@payout_None', '@refund:<nil>', '@null-1', '@a%!d(MISSING)'].flatMap((key) => [
+        { ...PAY, key },
+        { ...PAY, key, error: HAS_PAID },
+      ]),
+      { ...PAY, key: '@fee:undefined', attemptsMax: 1, error: { kind: 'Unsettled', code: 'INVALID', text: /^(?!.*same key).*resolve/s } },
     ],
-    postings: 13,
+  },
+  {
+    name: 'key-with-missing-value-resent',
+    steps: [{ ...PAY, key: '@fee-None', faults: [RESET_AFTER_COMMIT], error: HAS_PAID }],
+    postings: 1,
   },
 ];

@@ -148,7 +148,7 @@ const WITH_RECEIPTS: readonly Scenario[] = [
       { method: 'statement', partition: 2, args: { id: '@shop' }, value: [{ key: '@pay' }] },
       { method: 'tail', partition: 2, args: { account: '@shop', count: 1 }, value: { items: [{ partition: 2 }] } },
       { method: 'get', args: { id: '@shop' }, value: { balance: '0' } },
-      { method: 'resolve', key: '@pay', value: { kind: 'void' } },
+      { method: 'resolve', key: '@pay', partition: 1, value: { kind: 'void' } },
       { method: 'resolve', key: '@pay', partition: 2, value: { kind: 'committed', partition: 2 } },
       { ...PAY, key: '@unfunded', partition: 2, args: UNFUNDED, error: { kind: 'Declined', partition: 2 } },
     ],

@@ -8,7 +8,6 @@ import (
 	"errors"
 	"fmt"
 	"iter"
-	"log"
 	"net/http"
 	"net/url"
 	"os"
@@ -47,20 +46,6 @@ type arguments struct {
 }
 
 var clients sync.Map
-
-type logLines struct {
-	sync.Mutex
-	lines []string
-}
-
-func (l *logLines) Write(line []byte) (int, error) {
-	l.Lock()
-	defer l.Unlock()
-	l.lines = append(l.lines, string(line))
-	return len(line), nil
-}
-
-var warnings logLines
 
 // errorResolver lets the driver compile with the first release, which lacks the method.
 type errorResolver interface {
@@ -185,10 +170,6 @@ func invoke(ctx context.Context, c *ledgerline.Client, r request) (any, error) {
 		return c.Resolve(ctx, r.Key)
 	case "resolveError":
 		return any(c).(errorResolver).ResolveError(ctx, fmt.Errorf("wrapped: %w", deserialize(args.Error)))
-	case "warnings":
-		warnings.Lock()
-		defer warnings.Unlock()
-		return slices.DeleteFunc(slices.Clone(warnings.lines), func(line string) bool { return !strings.Contains(line, args.Prefix) }), nil
 	case "transaction":
 		return optional(c.Transaction(ctx, r.Key))
 	case "getState":
@@ -296,7 +277,6 @@ func report(value any, err error) object {
 }
 
 func main() {
-	log.SetOutput(&warnings)
 	var output sync.Mutex
 	for input := json.NewDecoder(os.Stdin); input.More(); {
 		r := new(request)

@@ -40,7 +40,6 @@ final class Batch {
   static List<TransferResult> sendAll(Transport transport, long partition, List<BatchTransfer> transfers, Form form) {
     List<String> keys = transfers.stream().map(transfer -> (String) transfer.toMap().get("key")).toList();
     keys.forEach(key -> Request.checkKey(key, partition));
-    keys.forEach(transport.keyWarnings::inspect);
     var all = new ArrayList<TransferResult>(keys.size());
     boolean isSettled = true;
     while (isSettled && all.size() < keys.size()) {

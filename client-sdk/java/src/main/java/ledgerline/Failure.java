@@ -61,6 +61,12 @@ final class Failure extends Exception {
     return temporary("UNAVAILABLE", detail, null);
   }
 
+  /** Includes the hint where the detail alone could suggest a new key. */
+  String describe() {
+    boolean isRefused = status < 500 && problem.path("outcome").asText().equals("unknown");
+    return isRefused || code.equals("KEY_REUSED") ? getMessage() + "; " + hint : getMessage();
+  }
+
   boolean isSettled() {
     return code.equals("DECLINED") || code.equals("VOID") || code.equals("KEY_REUSED") || code.equals("ALREADY_PAID");
   }

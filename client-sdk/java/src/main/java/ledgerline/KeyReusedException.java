@@ -1,6 +1,6 @@
 package ledgerline;
 
-/** A different request used the key. The payment may have been made: inspect the transaction at {@link #offset}. */
+/** The transaction at {@link #offset} has the key. It may be this payment, even from this call. */
 public final class KeyReusedException extends LedgerlineException {
   private static final long serialVersionUID = 1;
 

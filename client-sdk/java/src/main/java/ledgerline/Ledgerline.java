@@ -55,6 +55,7 @@ import ledgerline.model.Transfer;
 public final class Ledgerline implements AutoCloseable {
   /** The gateway's largest page. */
   private static final int PAGE_ITEMS = 1_000;
+  private static final long ALL_PARTITIONS = 0;
 
   private final Transport transport;
   private final long partition;
@@ -70,7 +71,7 @@ public final class Ledgerline implements AutoCloseable {
     return new LedgerlineBuilder();
   }
 
-  /** Returns a client for another partition. It shares this client's connections, so closing either closes both. */
+  /** Returns a client for only this partition. It shares the connections, so closing either closes both. */
   public Ledgerline partition(long number) {
     if (number < 1) throw new IllegalArgumentException("partitions are numbered from 1");
     return new Ledgerline(transport, number);
@@ -149,32 +150,30 @@ public final class Ledgerline implements AutoCloseable {
    */
   public KeyResolution resolve(LedgerlineException error) {
     if (error.key() == null) throw new IllegalArgumentException("the exception has no key: repeat the call", error);
-    return partition(error.partition()).resolve(error.exactKey());
+    Long chosen = error.partition() == ALL_PARTITIONS ? null : error.partition();
+    return new Ledgerline(transport, chosen).resolve(error.exactKey());
   }
 
   /**
-   * Returns the final outcome of any key in this partition. An unused key becomes void, so that nothing can commit
-   * under it. A decline also has the kind {@code void}, and its reason is in {@code declined}. If no partition was
-   * chosen, and a void key is used in another partition, a warning is logged.
+   * Returns the final outcome of any key, in all partitions unless {@link #partition} has chosen one. An unused key
+   * becomes void, so that nothing can commit under it. A decline also has the kind {@code void}, and its reason is in
+   * {@code declined}.
    */
   public KeyResolution resolve(String key) {
     return resolve(Key.of(key));
   }
 
   public KeyResolution resolve(Key key) {
-    var request = Request.of("POST", "/v1/keys/-/resolve", scoped(query(key)), null, Map.of());
+    var query = isPartitionChosen ? scoped(query(key)) : query(key);
+    var request = Request.of("POST", "/v1/keys/-/resolve", query, null, Map.of());
     try {
-      KeyResolution resolution = call(request, key.toString(), body -> {
+      return transport.call(request, transport.deadline, body -> {
         KeyResolution result = Json.read(body, KeyResolution.class);
         Json.expect("committed".equals(result.kind()) || "void".equals(result.kind()), "the resolution of a key");
         return result;
       });
-      if (!isPartitionChosen && resolution.kind().equals("void")) {
-        OtherPartitions.warnIfUsed(transport, key, query(key));
-      }
-      return resolution;
-    } catch (LedgerlineException e) {
-      throw e.withExactKey(key);
+    } catch (Failure failure) {
+      throw failure.toWriteException(key.toString(), isPartitionChosen ? partition : ALL_PARTITIONS).withExactKey(key);
     }
   }
 
@@ -277,8 +276,8 @@ public final class Ledgerline implements AutoCloseable {
       throw new IllegalArgumentException("select the partition with partition(n), not in the query or the body");
     }
     if (key != null) Request.checkKey(key, partition);
-    // Routes about the whole cluster reject the parameter. Those about keys default to all partitions.
-    boolean isScoped = partition != 1 || path.startsWith("/v1/keys/");
+    // Routes about the whole cluster reject the parameter. Those about keys and grants default to all partitions.
+    boolean isScoped = partition != 1 || (isPartitionChosen && path.matches("/v1/(keys|grants)/.*"));
     var request = Request.of(method, path, isScoped ? scoped(query) : query, key, body);
     return call(request, key, new Transport.Decoder<JsonNode>() {
       @Override
@@ -344,7 +343,6 @@ public final class Ledgerline implements AutoCloseable {
   }
 
   private <T> T call(Request request, String key, Transport.Decoder<T> decoder) {
-    if (request.headers().containsKey("Idempotency-Key")) transport.keyWarnings.inspect(key);
     try {
       return transport.call(request, transport.deadline, decoder);
     } catch (Failure failure) {

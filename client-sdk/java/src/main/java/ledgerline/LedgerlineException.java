@@ -19,7 +19,7 @@ public sealed class LedgerlineException extends RuntimeException
   private String generatedKey;
 
   LedgerlineException(Failure failure, String key, long partition) {
-    super(failure.code + (key == null ? "" : " (key " + key + ")") + ": " + failure.getMessage(), failure.getCause());
+    super(failure.code + (key == null ? "" : " (key " + key + ")") + ": " + failure.describe(), failure.getCause());
     this.failure = failure;
     this.key = key;
     this.partition = partition;
@@ -40,6 +40,7 @@ public sealed class LedgerlineException extends RuntimeException
     return key;
   }
 
+  /** Returns the partition of the call, or 0 if {@code resolve} covered all. */
   public long partition() {
     return partition;
   }

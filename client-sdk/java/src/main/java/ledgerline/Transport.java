@@ -46,7 +46,6 @@ final class Transport {
   record Response(int statusCode, HttpHeaders headers, ResponseBody body) {}
 
   final Set<Tail> tails = ConcurrentHashMap.newKeySet();
-  final KeyWarnings keyWarnings = new KeyWarnings();
   final Duration silence;
   final Duration deadline;
   private final List<String> urls;

@@ -19,7 +19,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -28,11 +27,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.logging.Logger;
 import java.util.stream.IntStream;
 import ledgerline.model.AccountUpdate;
 import ledgerline.model.BatchTransfer;
-import ledgerline.model.CaptureOperation;
+import ledgerline.model.Capture;
 import ledgerline.model.Key;
 import ledgerline.model.Limit;
 import ledgerline.model.NewAccount;
@@ -78,18 +76,16 @@ class LedgerlineTest {
   }
 
   @Test
-  void nullAsALimitWarnsOnceAndLeavesTheFieldUnset() {
-    var messages = new ArrayList<String>();
-    var logger = Logger.getLogger("ledgerline");
-    logger.setFilter(record -> !messages.add(record.getMessage()));
-    try {
-      var capture = CaptureOperation.of("hold");
-      for (int i = 0; i < 2; i++) assertEquals(capture, capture.withAmount(null));
-    } finally {
-      logger.setFilter(null);
-    }
-    assertEquals(1, messages.size());
-    assertTrue(messages.get(0).startsWith("CaptureOperation.amount is null"));
+  void nullAsTheAmountOfACaptureIsRefusedWithAnUnknownOutcome() {
+    var ledger = test.client();
+    var hold = NewHold.of("bank", "shop", 9).withAtLeast(null);
+    assertThrows(UnsettledException.class, () -> ledger.hold("unlimited", hold.withUpTo(true)));
+    ledger.hold("unlimited", hold);
+    assertThrows(UnsettledException.class, () -> ledger.open(NewAccount.of("capped", "X").withMax(null)));
+    var capture = Capture.of("unlimited");
+    var error = assertThrows(UnsettledException.class, () -> ledger.capture("whole", capture.withAmount(null)));
+    assertTrue(error.getMessage().matches(".*is null.*keep the key.*"), error.getMessage());
+    assertFalse(ledger.capture("whole", capture).duplicate());
   }
 
   @Test
@@ -174,9 +170,9 @@ class LedgerlineTest {
   }
 
   @Test
-  void aTestLedgerCanBeStrictAndScoped() {
-    try (var strict = TestLedger.start(1, 2); var cards = Ledgerline.builder().urls(strict.scopedUrl("cards")).build()) {
-      var error = assertThrows(UnsettledException.class, () -> strict.client().transfer("order-null", PAYMENT));
+  void aTestLedgerCanBeScopedAndIgnoresARetiredArgument() {
+    try (var own = TestLedger.start(1, 0); var cards = Ledgerline.builder().urls(own.scopedUrl("cards")).build()) {
+      var error = assertThrows(UnsettledException.class, () -> own.client().transfer("fee-undefined", PAYMENT));
       assertEquals("INVALID", error.code());
       assertEquals("FORBIDDEN", assertThrows(LedgerlineException.class, () -> cards.get("bank")).code());
     }

@@ -14,7 +14,7 @@ public final class AmountBounds extends Params {
     return new AmountBounds(required());
   }
 
-  /** An amount that may be negative, in the smallest unit of the asset. Null logs a warning. */
+  /** An amount that may be negative, in the smallest unit of the asset. Null is refused if it would lift the limit. */
   public AmountBounds withEq(BigInteger eq) {
     return new AmountBounds(withLimit("eq", eq));
   }
@@ -24,7 +24,7 @@ public final class AmountBounds extends Params {
     return new AmountBounds(with("eq", BigInteger.valueOf(eq)));
   }
 
-  /** An amount that may be negative, in the smallest unit of the asset. Null logs a warning. */
+  /** An amount that may be negative, in the smallest unit of the asset. Null is refused if it would lift the limit. */
   public AmountBounds withGte(BigInteger gte) {
     return new AmountBounds(withLimit("gte", gte));
   }
@@ -34,7 +34,7 @@ public final class AmountBounds extends Params {
     return new AmountBounds(with("gte", BigInteger.valueOf(gte)));
   }
 
-  /** An amount that may be negative, in the smallest unit of the asset. Null logs a warning. */
+  /** An amount that may be negative, in the smallest unit of the asset. Null is refused if it would lift the limit. */
   public AmountBounds withLte(BigInteger lte) {
     return new AmountBounds(withLimit("lte", lte));
   }

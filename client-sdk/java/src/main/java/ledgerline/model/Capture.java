@@ -23,7 +23,7 @@ public final class Capture extends Params {
     return new Capture(required("hold", hold));
   }
 
-  /** An amount in the smallest unit of the asset. Null logs a warning. */
+  /** An amount in the smallest unit of the asset. Null is refused if it would lift the limit. */
   public Capture withAmount(BigInteger amount) {
     return new Capture(withLimit("amount", amount));
   }

@@ -21,7 +21,7 @@ public final class CaptureOperation extends Params {
     return new CaptureOperation(required("hold", hold));
   }
 
-  /** An amount in the smallest unit of the asset. Null logs a warning. */
+  /** An amount in the smallest unit of the asset. Null is refused if it would lift the limit. */
   public CaptureOperation withAmount(BigInteger amount) {
     return new CaptureOperation(withLimit("amount", amount));
   }

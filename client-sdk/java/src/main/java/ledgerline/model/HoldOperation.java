@@ -56,7 +56,7 @@ public final class HoldOperation extends Params {
 
   /**
    * With {@code upTo}, the smallest amount to reserve. If the limits allow less, the hold is declined. Default: 1.
-   * Null logs a warning.
+   * Null is refused if it would lift the limit.
    */
   public HoldOperation withAtLeast(BigInteger atLeast) {
     return new HoldOperation(withLimit("atLeast", atLeast));

@@ -28,10 +28,10 @@ public final class NewAccount extends Params {
 
   /**
    * The highest allowed balance, or {@code none} for no limit. Default: {@code none}. A limit may be negative, and
-   * is in the smallest unit of the asset.
+   * is in the smallest unit of the asset. Null is refused if it would lift the limit.
    */
   public NewAccount withMax(Limit max) {
-    return new NewAccount(with("max", max));
+    return new NewAccount(withLimit("max", max));
   }
 
   /** The application's own data: a JSON object of at most 1 KiB. */

@@ -60,7 +60,7 @@ public final class NewHold extends Params {
 
   /**
    * With {@code upTo}, the smallest amount to reserve. If the limits allow less, the hold is declined. Default: 1.
-   * Null logs a warning.
+   * Null is refused if it would lift the limit.
    */
   public NewHold withAtLeast(BigInteger atLeast) {
     return new NewHold(withLimit("atLeast", atLeast));

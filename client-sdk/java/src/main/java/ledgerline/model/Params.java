@@ -1,6 +1,7 @@
 package ledgerline.model;
 
 import com.fasterxml.jackson.annotation.JsonValue;
+import com.fasterxml.jackson.databind.node.NullNode;
 import java.math.BigInteger;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -10,18 +11,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 
 /**
  * The parameters of a request. Each {@code with} method returns a copy. A null argument leaves the field unset,
  * unless the method states otherwise. Unset fields are not sent.
  */
 public abstract class Params {
-  /** For each field, so that a busy service does not flood its log. */
-  private static final long WARNING_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
-  private static final Map<String, Long> WARNED_AT_NANOS = new ConcurrentHashMap<>();
-
   private final Map<String, Object> fields;
 
   Params(Map<String, Object> fields) {
@@ -31,7 +26,9 @@ public abstract class Params {
   /** Returns the fields that are set, by their names in the HTTP API. */
   @JsonValue
   public final Map<String, Object> toMap() {
-    return fields;
+    // Without upTo, atLeast limits nothing.
+    if (!(fields.get("atLeast") instanceof NullNode) || Boolean.TRUE.equals(fields.get("upTo"))) return fields;
+    return Collections.unmodifiableMap(with("atLeast", null));
   }
 
   static Map<String, Object> required(Object... namesAndValues) {
@@ -62,18 +59,9 @@ public abstract class Params {
     return with(name, Objects.requireNonNull(value, () -> name + " is null: pass a value, or leave the field unset"));
   }
 
-  /** Like {@link #withNonNull}, but only warns, because existing programs pass null for the field. */
+  /** Like {@link #withNonNull}, but sends null. The gateway refuses it, and reports that the key may have paid. */
   final Map<String, Object> withLimit(String name, Object value) {
-    if (value == null) warnOfNull(getClass().getSimpleName() + "." + name);
-    return with(name, value);
-  }
-
-  private static void warnOfNull(String field) {
-    Long last = WARNED_AT_NANOS.get(field);
-    if (last != null && System.nanoTime() - last < WARNING_INTERVAL_NANOS) return;
-    WARNED_AT_NANOS.put(field, System.nanoTime());
-    System.getLogger("ledgerline").log(System.Logger.Level.WARNING,
-        field + " is null, so it does not limit the money that moves: pass a value, or leave the field unset");
+    return with(name, value == null ? NullNode.getInstance() : value);
   }
 
   private static Object snapshot(Object value) {

@@ -24,27 +24,27 @@ public final class RequireOperation extends Params {
     return new RequireOperation(required("account", account));
   }
 
-  /** Null logs a warning. */
+  /** Null is refused if it would lift the limit. */
   public RequireOperation withStatus(Status status) {
     return new RequireOperation(withLimit("status", status));
   }
 
-  /** Bounds on the balance. Null logs a warning. */
+  /** Bounds on the balance. Null is refused if it would lift the limit. */
   public RequireOperation withBalance(AmountBounds balance) {
     return new RequireOperation(withLimit("balance", balance));
   }
 
-  /** Bounds on the available balance. Null logs a warning. */
+  /** Bounds on the available balance. Null is refused if it would lift the limit. */
   public RequireOperation withAvailable(AmountBounds available) {
     return new RequireOperation(withLimit("available", available));
   }
 
-  /** Bounds on the sum of the open holds from the account. Null logs a warning. */
+  /** Bounds on the sum of the open holds from the account. Null is refused if it would lift the limit. */
   public RequireOperation withHeldDebits(AmountBounds heldDebits) {
     return new RequireOperation(withLimit("heldDebits", heldDebits));
   }
 
-  /** Bounds on the sum of the open holds to the account. Null logs a warning. */
+  /** Bounds on the sum of the open holds to the account. Null is refused if it would lift the limit. */
   public RequireOperation withHeldCredits(AmountBounds heldCredits) {
     return new RequireOperation(withLimit("heldCredits", heldCredits));
   }
