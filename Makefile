@@ -326,7 +326,7 @@ bench-publish: build
 bench-refunds: build
 	@$(NODE) build/test/bench/refunds.js $(if $(SHORT),--short) $(if $(ONLY),--only $(ONLY)) $(if $(PAYMENTS),--payments $(PAYMENTS))
 
-## The time and memory of reconcile and its --replay, also with a tenth: TRANSACTIONS=1000000
+## The time and memory of reconcile and its --apply, also with a tenth: TRANSACTIONS=1000000
 bench-reconcile: build
 	@$(NODE) build/test/bench/reconcile.js $(if $(TRANSACTIONS),--transactions $(TRANSACTIONS))
 

@@ -44,7 +44,6 @@ export { StateReporter } from './derive/state-reporter.ts';
 export { StoreTimeouts } from './derive/store-timeouts.ts';
 export { ConditionVariable } from './derive/view/condition-variable.ts';
 export { ROLLBACK_SUFFIX, VIEWS_VARIABLE } from './derive/view/forced-rollback.ts';
-export { ACCOUNT_OPERATIONS, ANNOTATIONS } from './input/copy-input.ts';
 export {
   boundToCluster,
   CursorFormatter,

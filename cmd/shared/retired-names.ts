@@ -22,6 +22,7 @@ const WITH_LEVEL = ['dev', 'gateway', 'reverse', 'mirror run', 'webhook run', 'p
 
 export const RETIRED_FLAGS: readonly RetiredFlag[] = [
   { name: 'strict', type: 'boolean', unsafe: OFF, commands: ['gateway'] },
+  { name: 'replay', type: 'boolean', unsafe: OFF, commands: ['reconcile'] },
   { name: 'strict-level', type: 'string', unsafe: LOWER_LEVELS, commands: WITH_LEVEL },
   { name: 'rewind-events', type: 'boolean', unsafe: OFF, commands: ['webhook run', 'publish run'] },
   { name: 'check', type: 'boolean', unsafe: OFF, commands: ['publish status'] },

@@ -26,7 +26,7 @@
 #      sh deploy/kubernetes-rollout.sh
 # 7. Reconcile (docs/operating/reconcile.md). Then resume, and restart the gateways and the services:
 #      kubectl cp left ledgerline-0:/tmp/left
-#      kubectl exec -i ledgerline-0 -- ledgerline reconcile /tmp/left --apply --replay
+#      kubectl exec -i ledgerline-0 -- ledgerline reconcile /tmp/left --apply
 #      kubectl exec ledgerline-0 -- ledgerline resume
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization

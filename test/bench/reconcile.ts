@@ -1,5 +1,5 @@
 // `make bench-reconcile`: the time and the peak memory of `ledgerline reconcile`, with a tenth of the transactions and
-// with all of them. It checks the goals of `--replay` with all. A wrong count or a missed goal makes it exit with 1.
+// with all of them. It checks the goals of `--apply` with all. A wrong count or a missed goal makes it exit with 1.
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -77,7 +77,7 @@ async function measureAll(count: number, rows: string[][], cleanups: Cleanups): 
   };
   await run('missing', '-o', 'table');
   await run('missing', '-o', 'ndjson');
-  const replay = await run('same', '--apply', '--replay');
+  const replay = await run('same', '--apply');
   await run('same', '-o', 'json');
   return { replay, paySeconds };
 }

@@ -22,8 +22,8 @@ export const LOSE_SITE_BUGS = {
   'replay-pays-stranded-attempt': {
     story: "A replay trusts the end of a deposed leader's disk, whose last payment the majority has voided.",
     file: 'cmd/restore/reconcile/comparison.js',
-    find: 'transaction.offset > old.provenOffset || ',
-    replace: '',
+    find: 'transaction.offset > old.provenOffset && !isHarmless',
+    replace: 'false',
     chaos: { anomalies: ['voided-write'], flags: { ...SHORT, seed: '2' } },
   },
 } as const satisfies Readonly<Record<string, Bug>>;

@@ -4,23 +4,24 @@ import type { Bug } from './bug.ts';
 const FINDING = 'cmd/restore/reconcile/finding.js';
 const SUMMARY = 'cmd/restore/reconcile/summary.js';
 const TEST = 'processes/restore/reconcile';
-const ORDER = `${TEST}: a revocation waits for the payments before it, and a sweep for the expiry before it`;
+const ORDER = `${TEST}: a revocation follows the payments before it, and a sweep the expiry before it`;
+const SERVICE = 'processes/restore/replay-exclusions: a transaction that only its service can repeat stops the pass, and is the next step';
 const DIFFERENCE = `${TEST}: a difference fails the command and stops later changes, until it is excluded`;
 
 export const RECONCILE_BUGS = {
   'revocation-overtakes-a-payment': {
-    story: '`--apply` repeats a revocation before the lost payment that preceded it.',
+    story: '`--apply` replays a revocation before the lost payment that preceded it.',
     file: FINDING,
     find: "verdict.action === 'resubmit' || ",
     replace: '',
-    unit: ORDER,
+    unit: SERVICE,
   },
   'sweep-overtakes-an-expiry': {
     story: 'Services may resubmit past a hold that is not released yet, so a sweep moves less.',
     file: SUMMARY,
     find: "verdict.action !== 'resubmit'",
-    replace: "verdict.action !== 'resubmit' && verdict.action !== 'release'",
-    unit: ORDER,
+    replace: 'false',
+    unit: SERVICE,
   },
   'freeze-overtakes-a-difference': {
     story: '`--apply` continues past a difference, and can block its correction.',

@@ -42,7 +42,7 @@ export async function startSite(context: TestContext, { restored, ...options }: 
       site.accounts = site.ledger.accounts();
       return { source, notes };
     },
-    replay: (...args: string[]) => reconcile(site.cluster, ...args, '--apply', '--replay'),
+    replay: (...args: string[]) => reconcile(site.cluster, ...args, '--apply'),
     balanceOf: async (id: string) => (await site.accounts.get(id))?.balance,
     /** Its key is generated. */
     tip: (to: string, amount: bigint, effectiveAt?: Date) =>

@@ -1,5 +1,4 @@
-// For tests of `ledgerline reconcile`: a paused cluster restored from a source, the parsed report, and the operator's
-// loop of `--apply` and resubmission.
+// For tests of `ledgerline reconcile`: a paused cluster restored from a source, and the parsed report.
 import assert from 'node:assert/strict';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -33,13 +32,6 @@ export interface Report {
     readonly balances?: readonly { readonly account: string; readonly difference: string }[];
   }[];
   readonly next: { readonly step: string; readonly text: string };
-}
-
-/** A committed request in the records of a service. */
-export interface Recorded {
-  readonly partition: number;
-  readonly offset: number;
-  resubmit(): Promise<unknown>;
 }
 
 /** Starts one node by default. It marks nothing, so that fixtures can be its source, and waits for no fence. */
@@ -86,23 +78,6 @@ export async function reconcile(cluster: DevCluster, ...args: string[]): Promise
   const { code, out, err } = await commandsOf(cluster).run('reconcile', ...args, '-o', 'json');
   assert.notEqual(out, '', err);
   return { ...JSON.parse(out), code };
-}
-
-/** Follows the next steps while they ask for resubmission. Returns the report of each run. */
-export async function reconcileFully(cluster: DevCluster, args: readonly string[], records: readonly Recorded[]): Promise<Report[]> {
-  const pending = new Set(records);
-  const reports: Report[] = [];
-  for (;;) {
-    const report = await reconcile(cluster, ...args, '--apply');
-    reports.push(report);
-    if (report.next.step !== 'resubmit') return reports;
-    const due = [...pending].filter(({ partition, offset }) => offset <= (report.partitions[partition - 1]?.resubmitThrough ?? 0));
-    assert.notEqual(due.length, 0, report.next.text);
-    for (const record of due) {
-      await record.resubmit();
-      pending.delete(record);
-    }
-  }
 }
 
 /** The accounts and grants of all partitions. */

@@ -92,7 +92,7 @@ export class LocalSite implements SiteControl {
   }
 
   async reconcile({ disks, isConfirmed, exclude = [] }: ReconcileRequest): Promise<Reconciliation> {
-    const sources = disks.length === 0 ? [this.#source] : [...disks.map((node) => join(this.#lost, node)), '--replay'];
+    const sources = disks.length === 0 ? [this.#source] : disks.map((node) => join(this.#lost, node));
     const flags = [...(isConfirmed === true ? ['--yes'] : []), ...exclude.flatMap((key) => ['--exclude', `1:${key}`])];
     const { code, out, error } = await this.#run(['reconcile', ...sources, '--apply', ...flags, '--output', 'json']);
     const parsed = parseJson(out, RECONCILED);

@@ -16,7 +16,7 @@ import type { ArgumentsOf } from '../common/declaration.ts';
 import { archiveOptionsOf, type RESTORE } from './backup-commands.ts';
 
 const PAUSED_TEXT = `The new cluster starts paused. When its nodes are ready (docs/operating/restore.md):
-  1. Put back what it lacks, from the old data directories, backup or archive: ledgerline reconcile SOURCE --apply --replay
+  1. Put back what it lacks, from the old data directories, backup or archive: ledgerline reconcile SOURCE --apply
      After a recovery target, add --exclude PARTITION:KEY for each transaction that must stay undone.
   2. End the pause: ledgerline resume
   3. Restart the services and the gateways.`;

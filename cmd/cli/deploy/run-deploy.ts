@@ -11,7 +11,7 @@ import type { ArgumentsOf } from '../common/declaration.ts';
 import type { ABANDON_RESTORE, INSTALL, RESTORE, SALVAGE } from './deploy-commands.ts';
 
 const PAUSED_TEXT = `The cluster stays paused until restore.reconciled is true. When its nodes are ready (${RESTORE_PAGE}):
-  1. Put back what it lacks, from the old data directories, backup or archive: sudo sh HOST/reconcile.sh SOURCE --apply --replay
+  1. Put back what it lacks, from the old data directories, backup or archive: sudo sh HOST/reconcile.sh SOURCE --apply
   2. Set restore.reconciled: true, and install all bundles, which resumes the cluster.
   3. Restart the services.`;
 

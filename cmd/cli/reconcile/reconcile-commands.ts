@@ -13,10 +13,7 @@ export const RECONCILE = command(
       demandOption: true,
       describe: 'Data directories of stopped old nodes, backups, and the URL of the old archive',
     },
-    apply: toggle(
-      'During the pause: void the keys that did not pay, and repeat lost changes in log order. It moves no money without --replay',
-    ),
-    replay: toggle('With --apply: also commit every missing transaction of the source, with its original key and amounts'),
+    apply: toggle('During the pause: void the keys that did not pay, and commit the missing transactions with their original keys'),
     exclude: { ...texts('Leave out a transaction, or accept its difference, as PARTITION:KEY; repeatable'), nargs: 1 },
     yes: toggle('Confirm the plan of --apply without a prompt'),
     ...SHARED,
@@ -24,6 +21,6 @@ export const RECONCILE = command(
   },
 )
   .example('$0 reconcile old/n1 old/n2', 'list what the restored ledger lacks, and the next step')
-  .example('$0 reconcile old/n1 old/n2 --apply --replay', 'put it all back')
-  .example('$0 reconcile old/n1 old/n2 --apply --replay --exclude 1:payout-17', 'the same, without that payment');
+  .example('$0 reconcile old/n1 old/n2 --apply', 'put it all back')
+  .example('$0 reconcile old/n1 old/n2 --apply --exclude 1:payout-17', 'the same, without that payment');
 export type ReconcileArguments = ArgumentsOf<typeof RECONCILE>;

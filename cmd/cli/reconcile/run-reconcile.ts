@@ -14,13 +14,12 @@ export function runReconcile(args: ReconcileArguments, context: Context): Promis
   return withClient(context, args, async (client) => {
     const { ledger, writes, ask, signal, render } = client;
     const { url, tls, timeoutMs } = client.settings;
-    const connect: ReconcileContext['connect'] = (onBehalfOf) =>
-      Ledgerline.connect(url, { signal, deadlineMs: timeoutMs, defaultDeadlineMs: timeoutMs, tls, reconcile: true, onBehalfOf });
+    const connect: ReconcileContext['connect'] = () =>
+      Ledgerline.connect(url, { signal, deadlineMs: timeoutMs, defaultDeadlineMs: timeoutMs, tls, reconcile: true });
     const request = {
       sources: args.source,
       options: archiveOptionsOf(args),
       apply: args.apply,
-      replay: args.replay,
       exclude: args.exclude ?? [],
       isConfirmed: args.yes,
       resumeCommand: shellLine(['ledgerline', 'resume', ...connectionFlags(args)]),

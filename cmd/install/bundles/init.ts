@@ -103,7 +103,7 @@ function pauseSteps(site: Site): string[] {
   const machine = reconcileMachineOf(site);
   const stopped = Object.entries(site.mirrors).flatMap(([name, { rewind }]) => (rewind ? [] : name));
   return [
-    `The cluster starts paused. Run reconcile.sh SOURCE --apply --replay, and only then set restore.reconciled: true (${RESTORE_PAGE}).`,
+    `The cluster starts paused. Run reconcile.sh SOURCE --apply, and only then set restore.reconciled: true (${RESTORE_PAGE}).`,
     ...(machine === undefined
       ? []
       : [`Until then, services resubmit through https://${machine}:${reconcilePortOf(site)}, but only what no source has.`]),

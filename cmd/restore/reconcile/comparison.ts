@@ -7,7 +7,7 @@ import { isUnpaid, type LoggedTransaction } from '../source/logged-changes.ts';
 import type { ReconcileContext } from './context.ts';
 import { Dependents } from './dependents.ts';
 import { type Finding, RESUBMIT, SAME, type Verdict } from './finding.ts';
-import { hasSubstituteKey, isResume, keyText, usableKeyOf } from './keys.ts';
+import { hasSubstituteKey, isResume, keyText } from './keys.ts';
 import { differenceOf, type Match, Matching } from './matching.ts';
 import type { OffsetSet } from './offset-set.ts';
 import type { Partition } from './partition.ts';
@@ -60,8 +60,8 @@ export class Comparison {
     const isExcluded = excluded.size > 0 && excluded.has(keyText(transaction));
     const match = this.#matching.matchOf(transaction, isExcluded);
     const compared = isExcluded ? this.#exclude(transaction, match) : this.#changes.inOrder(transaction, this.#compare(transaction, match));
-    const verdict = this.#partition.replays ? this.#withReplay(transaction, { verdict: compared, match, isExcluded }) : compared;
-    const overwrites = verdict.action === 'repeat' || verdict.action === 'replay' ? this.#overwrittenBy(transaction) : undefined;
+    const verdict = this.#withReplay(transaction, { verdict: compared, match, isExcluded });
+    const overwrites = verdict.action === 'replay' ? this.#overwrittenBy(transaction) : undefined;
     const warning = this.#warnings.warningOf(transaction, { verdict, match, isExcluded });
     if (compared.newOffset !== undefined) this.matched.add(compared.newOffset);
     this.#changes.add(transaction, isExcluded ? 0 : compared.result === 'missing' ? PENDING : (compared.newOffset ?? 0));
@@ -69,7 +69,7 @@ export class Comparison {
     return { transaction, verdict, isExcluded, overwrites, warning };
   }
 
-  /** Beyond the proven offset, the verdict is that of a run without `--replay`. */
+  /** Beyond the proven offset, it replays only what moves no money: changes and expiries. */
   #withReplay(transaction: LoggedTransaction, { verdict, match, isExcluded }: Judged): Verdict {
     const { old, restored } = this.#partition;
     const isPaid = !isUnpaid(transaction);
@@ -80,7 +80,10 @@ export class Comparison {
     if (isLostByExclusion || verdict.result === 'differs') this.#dependents.addLost(transaction);
     else if (dependsOn !== undefined) this.#dependents.addLost(transaction, dependsOn);
     else this.#dependents.addKept(transaction);
-    if (transaction.offset > old.provenOffset || verdict.result === 'differs') return verdict;
+    if (!restored.isPaused || verdict.result === 'differs') return verdict;
+    const isHarmless =
+      verdict.action === 'void' || (verdict.result === 'missing' && (transaction.kind === 'change' || isExpiry(transaction)));
+    if (transaction.offset > old.provenOffset && !isHarmless) return verdict;
     if (isPaid && isAbsent && !isExcluded) {
       if (dependsOn !== undefined) return { ...RESUBMIT, dependsOn };
       const changes = this.#changes.changesToRepeat(transaction);
@@ -118,7 +121,7 @@ export class Comparison {
     }
     // Only the client that generated a key retries it, and that client cannot reach the restored cluster.
     if (isUnpaid(transaction)) return row.keyKind === 'named' ? VOID : SAME;
-    return kind === 'change' ? this.#changes.repetitionOf(transaction) : RESUBMIT;
+    return kind === 'change' && transaction.changes.length === 0 ? SAME : RESUBMIT;
   }
 
   #compareExpiry(transaction: LoggedTransaction): Verdict {
@@ -126,12 +129,11 @@ export class Comparison {
     if (this.#excludedHolds.has(id)) return { result: 'excluded' };
     const end = this.#partition.restored.endOfHold(id);
     if (end?.isCaptured) return { result: 'differs', newOffset: end.offset, difference: 'the hold had expired, but is now captured' };
-    if (end !== undefined) return { result: 'same', newOffset: end.offset };
-    return { result: 'missing', action: 'release', key: usableKeyOf(transaction), operations: [{ kind: 'release', hold: id }] };
+    return end === undefined ? RESUBMIT : { result: 'same', newOffset: end.offset };
   }
 }
 
-/** Includes the release that an earlier reconciliation has made in place of one. */
+/** Includes the release that an earlier release has made in place of one. */
 function isExpiry(transaction: LoggedTransaction): boolean {
   return transaction.kind === 'expiry' || (transaction.kind === 'hold' && hasSubstituteKey(transaction));
 }

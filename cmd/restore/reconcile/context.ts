@@ -1,5 +1,5 @@
 // What a reconciliation is asked to do, and what it uses from its caller.
-import type { ConnectOptions, Ledgerline } from '@ledgerline/client';
+import type { Ledgerline } from '@ledgerline/client';
 import type { SentWrites } from '../../shared/sent-writes.ts';
 import type { ClusterContext } from '../backup/cluster-source.ts';
 import type { ArchiveOptions } from '../source/archive-access.ts';
@@ -9,7 +9,6 @@ export interface ReconcileRequest {
   readonly sources: readonly string[];
   readonly options: ArchiveOptions;
   readonly apply: boolean;
-  readonly replay: boolean;
   /** As `PARTITION:KEY`. */
   readonly exclude: readonly string[];
   /** The plan needs no confirmation. */
@@ -20,7 +19,7 @@ export interface ReconcileRequest {
 
 export interface ReconcileContext extends ClusterContext {
   /** Opens another connection to the same URL, which may write during the pause. */
-  readonly connect: (onBehalfOf: ConnectOptions['onBehalfOf']) => Promise<Ledgerline>;
+  readonly connect: () => Promise<Ledgerline>;
   readonly writes: SentWrites;
   /** Prompts the operator, if there is one. */
   readonly ask?: ((question: string) => Promise<string>) | undefined;

@@ -1,12 +1,5 @@
 // What a comparison reports for one transaction of the source. docs/reference/reconcile.md defines the results.
-import type { WireAccountOperation } from '#protocol';
 import type { Change, LoggedTransaction } from '../source/logged-changes.ts';
-
-export interface Write {
-  readonly action: 'repeat' | 'release';
-  readonly key: Uint8Array | string;
-  readonly operations: readonly WireAccountOperation[];
-}
 
 export type Verdict =
   | { readonly result: 'same' | 'excluded'; readonly action?: undefined; readonly newOffset?: number }
@@ -19,7 +12,6 @@ export type Verdict =
       /** `dependsOn` names the excluded or different transaction that keeps it from being replayed. */
       | { readonly action: 'resubmit'; readonly dependsOn?: string }
       | { readonly action: 'replay'; readonly changes: readonly Change[] }
-      | Write
     ));
 
 export interface Finding {

@@ -1,5 +1,5 @@
-// The keys of a reconciliation: their printed form, the values of `--exclude`, and the substitute key under which
-// `--apply` records a transaction whose own key it cannot use.
+// The keys of a reconciliation: their printed form, the values of `--exclude`, and the substitute keys under which
+// earlier releases have repeated a transaction.
 import type { KeyInput } from '@ledgerline/client';
 import { isResumeKey } from '@ledgerline/client/internal';
 import { latin1 } from '#protocol';
@@ -22,19 +22,13 @@ export function keyText({ fields: { key } }: LoggedTransaction): string {
   return `${key.kind === 'named' ? '0x' : ''}${Buffer.from(key.bytes).toString('hex')}`;
 }
 
-/** It depends only on the original key, so every run finds it again, even after another restore. */
+/** It depends only on the original key, so a run finds it even after another restore. */
 export function substituteKeyOf({ row }: LoggedTransaction): string {
   return `${SUBSTITUTE_PREFIX}${Buffer.from(row.keyId).toString('hex')}`;
 }
 
 export function hasSubstituteKey({ fields: { key } }: LoggedTransaction): boolean {
   return key.kind === 'named' && latin1(key.bytes).startsWith(SUBSTITUTE_PREFIX);
-}
-
-/** A cluster refuses a generated key that is newer than its log, and soon forgets the others. */
-export function usableKeyOf(transaction: LoggedTransaction): Uint8Array | string {
-  const { kind, bytes } = transaction.fields.key;
-  return kind === 'named' ? bytes : substituteKeyOf(transaction);
 }
 
 /** Includes the voids of a reconciliation record. */

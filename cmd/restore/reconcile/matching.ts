@@ -38,7 +38,7 @@ export class Matching {
   }
 
   matchOf(transaction: LoggedTransaction, isExcluded: boolean): Match | undefined {
-    const { restored, replays } = this.#partition;
+    const { restored } = this.#partition;
     const own = restored.underKeyOf(transaction);
     const isNamed = transaction.row.keyKind === 'named';
     const mayHaveSubstitute = (own === undefined || isUnpaid(own)) && (!isNamed || transaction.kind === 'change');
@@ -51,21 +51,21 @@ export class Matching {
       return isNarrowed ? { ...own, isSubstitute: true } : own;
     }
     // It would take the resubmission of an equal transaction, which a replay would then pay again.
-    if (isExcluded && (replays || own !== undefined)) return own;
+    if (isExcluded) return own;
     // A replay voids the key of a transaction that was resubmitted under another one.
     return this.#resubmissionOf(transaction) ?? own;
   }
 
   /** A resubmission generates another key. Equal transactions are therefore paired in order, each at most once. */
   #resubmissionOf(transaction: LoggedTransaction): Match | undefined {
-    const { restored, replays, isParent } = this.#partition;
+    const { restored, isParent } = this.#partition;
     if (!restored.hasKeyless) return undefined;
     const { effectiveAt } = transaction.outcome;
     const { exact, undated, dated } = keylessListsOf(contentOf(transaction) + amountsOf(transaction), effectiveAt);
     const found = this.#nextIn(exact);
     if (found !== undefined) return found;
     // A replay adds a value date: to this transaction if it has one, or to its resubmission in a later cluster.
-    if (effectiveAt !== undefined) return replays ? this.#nextIn(undated) : undefined;
+    if (effectiveAt !== undefined) return this.#nextIn(undated);
     return isParent ? undefined : this.#nextIn(dated);
   }
 

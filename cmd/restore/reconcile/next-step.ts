@@ -27,21 +27,20 @@ function isReconciled(summaries: readonly Summary[], cluster: string): boolean {
 
 /** The source of an earlier ancestor lacks the commits of the clusters after it. A replay starts with the newest. */
 function laterClusterOf(summaries: readonly Summary[], { laterClusters }: Source): string | undefined {
-  return summaries[0]?.partition.replays ? laterClusters.find((cluster) => !isReconciled(summaries, cluster)) : laterClusters.at(-1);
+  return laterClusters.find((cluster) => !isReconciled(summaries, cluster));
 }
 
 /** `resume` is that command, with the flags for the cluster. */
 export function nextStepOf(summaries: readonly Summary[], source: Source, resume: string): NextStep {
   const paused = summaries.filter(({ partition }) => partition.restored.isPaused);
   const later = laterClusterOf(summaries, source);
-  const replays = paused.some(({ partition }) => partition.replays);
-  if (replays && later !== undefined)
-    return { step: 'later-source', text: `run --apply --replay with the sources of cluster ${later}, and then this command again` };
+  if (paused.length > 0 && later !== undefined)
+    return { step: 'later-source', text: `run --apply with the sources of cluster ${later}, and then this command again` };
   if (summaries.some(({ firstOpen }) => firstOpen !== undefined)) {
     if (paused.length === summaries.length) return repairStepOf(summaries, source);
     return {
       step: 'correct',
-      text: 'the cluster is not paused, so --apply cannot run: stop the services, and carry out the listed actions in their order',
+      text: 'the cluster is not paused, so --apply cannot run: stop the services, and resubmit or void the missing transactions in their order',
     };
   }
   for (const { partition, unexpected } of summaries) {
@@ -62,7 +61,7 @@ export function nextStepOf(summaries: readonly Summary[], source: Source, resume
     };
   }
   if (paused.length === 0) return { step: 'none', text: 'none, the ledger is reconciled' };
-  const earlier = replays ? source.earlierClusters.find((cluster) => !isReconciled(summaries, cluster)) : undefined;
+  const earlier = source.earlierClusters.find((cluster) => !isReconciled(summaries, cluster));
   const first = [
     ...(earlier === undefined ? [] : [`if the loss of cluster ${earlier} was not fully reconciled, run this command with its sources`]),
     ...(source.laterClusters.length === 0 ? [] : ["if the run for a later cluster asked for the services' records, resubmit them"]),
@@ -74,8 +73,7 @@ function repairStepOf(summaries: readonly Summary[], { cluster, hasTarget }: Sou
   for (const { firstOpen, partition } of summaries) {
     if (firstOpen?.verdict.result !== 'differs') continue;
     const name = `${partition.old.partition}:${keyText(firstOpen.transaction)}`;
-    const replacement =
-      partition.replays && isUnpaid(firstOpen.transaction) ? '. Also exclude any attempt that replaced it, or both pay' : '';
+    const replacement = isUnpaid(firstOpen.transaction) ? '. Also exclude any attempt that replaced it, or both pay' : '';
     return {
       step: 'exclude',
       text: `${name} differs: ${firstOpen.verdict.difference}. Correct that under a new key if it is wrong, and add ${shellLine(['--exclude', name])} to every further run${replacement}`,
@@ -89,11 +87,6 @@ function repairStepOf(summaries: readonly Summary[], { cluster, hasTarget }: Sou
       text: `${name} depends on ${firstOpen.verdict.dependsOn}, which is excluded or differs. Add ${shellLine(['--exclude', name])}, or let its service resubmit it, and do the same for the other dependents`,
     };
   }
-  const canReplay = summaries.some(
-    ({ partition: { replays, old }, firstOpen }) =>
-      !replays && (firstOpen?.transaction.offset ?? Number.POSITIVE_INFINITY) <= old.provenOffset,
-  );
-  const replay = canReplay ? '. With --apply --replay, the command puts back the payments too, and no service resubmits them' : '';
   const isUnchecked = hasTarget && summaries.every(({ partition }) => partition.excluded.size === 0);
   const exclude = 'with --exclude PARTITION:KEY for each transaction that must stay undone';
   // Without a recorded run, the run for the latest cluster would not expect what the services resubmit for this one.
@@ -104,8 +97,8 @@ function repairStepOf(summaries: readonly Summary[], { cluster, hasTarget }: Sou
     isUnrecorded ||
     summaries.some(({ hasVoids, firstOpen }) => hasVoids || (firstOpen !== undefined && firstOpen.verdict.action !== 'resubmit'))
   )
-    return { step: 'apply', text: `run this command with --apply${isUnchecked ? `, and ${exclude}` : ''}${replay}` };
+    return { step: 'apply', text: `run this command with --apply${isUnchecked ? `, and ${exclude}` : ''}` };
   const through = summaries.map(({ partition, resubmitThrough }) => `--through ${partition.old.partition}:${resubmitThrough}`).join(' ');
   const first = isUnchecked ? `nothing is excluded, so first run this command with --apply, and ${exclude}. If there is none, ` : '';
-  return { step: 'resubmit', text: `${first}let the services resubmit with ${through} and then run this command with --apply${replay}` };
+  return { step: 'resubmit', text: `${first}let the services resubmit with ${through} and then run this command with --apply` };
 }

@@ -13,6 +13,4 @@ export interface Partition extends SourcePartition {
   readonly isParent: boolean;
   /** All partitions share it. For each step of a saga that must not be replayed, the `PARTITION:KEY` of the cause. */
   readonly blockedSteps: Map<string, string>;
-  /** `--replay` is given. */
-  readonly replays: boolean;
 }

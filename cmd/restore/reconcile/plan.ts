@@ -16,12 +16,11 @@ export const UNSEEN_DEPENDENCE = 'a replay cannot see that a transaction depends
 
 export interface Plan {
   readonly partition: Partition;
-  /** The source offsets of the last key to void and of the last change to repeat, or 0. */
+  /** The source offset of the last named key to void, or 0. */
   readonly lastVoid: number;
-  readonly lastChange: number;
   /** The same for the last transaction to replay, or generated key to void. */
   readonly lastReplay: number;
-  /** Whether one of those changes could undo a newer one. */
+  /** Whether one of those transactions could undo a newer one. */
   readonly isOverwriting: boolean;
   /** `--exclude` names a transaction of the source. */
   readonly hasExclusions: boolean;
@@ -44,7 +43,7 @@ export async function plansOf(partitions: readonly Partition[], client: Reconcil
 async function planOf(partition: Partition, client: ReconcileContext): Promise<Plan> {
   const comparison = new Comparison(partition);
   const unseen = new Set(partition.excluded);
-  let [lastVoid, lastChange, lastReplay, isOverwriting, isStopped] = [0, 0, 0, false, false];
+  let [lastVoid, lastReplay, isOverwriting, isStopped] = [0, 0, false, false];
   for await (const findings of comparison.findings(client, 'planning')) {
     for (const finding of findings) {
       const { transaction, verdict } = finding;
@@ -52,7 +51,6 @@ async function planOf(partition: Partition, client: ReconcileContext): Promise<P
       isStopped ||= isObstacle(finding);
       if (verdict.action === 'void' && !verdict.isInOrder) lastVoid = transaction.offset;
       else if (verdict.action === 'void' || verdict.action === 'replay') lastReplay = isStopped ? lastReplay : transaction.offset;
-      else if (verdict.result === 'missing' && !isStopped) lastChange = transaction.offset;
       isOverwriting ||= finding.overwrites !== undefined && !isStopped;
     }
   }
@@ -62,7 +60,7 @@ async function planOf(partition: Partition, client: ReconcileContext): Promise<P
     const hasExclusions = unseen.size < partition.excluded.size;
     const compared = { matched: comparison.matched, accepted: new Set<number>(), hasExclusions: true, balances: new BalanceDifferences() };
     const repeatedBy = lastReplay > 0 ? (await additionsOf(partition, compared)).unexpected.first[0]?.key : undefined;
-    return { partition, lastVoid, lastChange, lastReplay, isOverwriting, hasExclusions, repeatedBy };
+    return { partition, lastVoid, lastReplay, isOverwriting, hasExclusions, repeatedBy };
   }
   const { old, fork } = partition;
   throw usageError(
@@ -92,7 +90,7 @@ export async function confirm(plans: readonly Plan[], { hasTarget, laterClusters
     remedies.push('exclude the one of the source if it has been paid under that other key');
   }
   if (plans.some(({ isOverwriting }) => isOverwriting)) {
-    risks.push(`this plan could undo newer changes of accounts${plans[0]?.partition.replays ? ', state' : ''} or grants`);
+    risks.push('this plan could undo newer changes of accounts, state or grants');
     remedies.push('add --exclude PARTITION:KEY for each outdated change');
   }
   if (risks.length === 0) return;
@@ -107,19 +105,19 @@ export async function confirm(plans: readonly Plan[], { hasTarget, laterClusters
   );
 }
 
-function lastWriteOf({ lastVoid, lastChange, lastReplay }: Plan): number {
-  return Math.max(lastVoid, lastChange, lastReplay);
+function lastWriteOf({ lastVoid, lastReplay }: Plan): number {
+  return Math.max(lastVoid, lastReplay);
 }
 
 async function printPlan(plan: Plan, client: ReconcileContext): Promise<void> {
-  const { partition, lastChange, lastReplay } = plan;
+  const { partition, lastReplay } = plan;
   let replays = 0;
   for await (const findings of new Comparison(partition).findings(client, 'printing the plan')) {
     for (const { transaction, verdict, overwrites, warning } of findings) {
       if (verdict.result !== 'missing') continue;
       const text = (): string => transactionText(partition.old.partition, transaction);
       const newer = overwrites === undefined ? '' : `; the restored ledger has a newer change of ${overwrites}`;
-      const isDue = transaction.offset <= Math.max(lastChange, lastReplay) || (verdict.action === 'void' && !verdict.isInOrder);
+      const isDue = transaction.offset <= lastReplay || (verdict.action === 'void' && !verdict.isInOrder);
       if (verdict.action === 'resubmit' && verdict.dependsOn !== undefined)
         client.note(`plan: leave ${text()}; it depends on ${verdict.dependsOn}`);
       else if (isDue && (verdict.action !== 'replay' || newer !== '' || replays++ < PRINTED_REPLAYS_MAX))

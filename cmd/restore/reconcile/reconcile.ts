@@ -1,5 +1,5 @@
 // Compares the log of a replaced cluster with the restored ledger, and with `--apply` first
-// repairs what needs no service. Only `resume` depends on what a run records.
+// puts back what it lacks. Only `resume` depends on what a run records.
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { defined } from '../../../consensus/vocabulary/assert.ts';
@@ -8,14 +8,14 @@ import { EXIT, type ExitCode } from '../../shared/exit.ts';
 import { asCommandError } from '../../shared/log-errors.ts';
 import { withTemporaryDirectory } from '../../shared/temporary-directory.ts';
 import { ReconciliationRecord } from '../reconciliation-record.ts';
-import { type Applied, applyPlan } from './apply.ts';
+import { applyPlan } from './apply.ts';
 import type { ReconcileContext, ReconcileRequest } from './context.ts';
 import { parseExclusions } from './keys.ts';
 import { exitCodeOf, nextStepOf } from './next-step.ts';
 import type { Partition } from './partition.ts';
 import { confirm, plansOf } from './plan.ts';
 import { Recorder } from './recorder.ts';
-import { checkCanReplay } from './replay.ts';
+import { type Applied, checkCanReplay } from './replay.ts';
 import { notPausedError, RestoredLog } from './restored-log.ts';
 import { type Source, withSource } from './sources.ts';
 import { type OnFindings, Summary } from './summary.ts';
@@ -33,7 +33,7 @@ export function reconcile(request: ReconcileRequest, client: ReconcileContext, o
     asCommandError(() =>
       withSource(request, client, async (source) => {
         await using store = new ScratchStore(join(directory, 'index'));
-        const shared = { replays: request.replay, isParent: source.laterClusters.length === 0, blockedSteps: new Map<string, string>() };
+        const shared = { isParent: source.laterClusters.length === 0, blockedSteps: new Map<string, string>() };
         const partitions = source.partitions.map((partition, at): Partition => {
           const scratch = store.map(`${at} `);
           const restored = new RestoredLog(partition, scratch, client);
@@ -60,10 +60,10 @@ async function run(
   for (const partition of partitions) {
     await partition.restored.catchUp();
     if (request.apply && !partition.restored.isPaused) throw notPausedError(partition.old.partition);
-    if (request.apply && request.replay) await checkCanReplay(partition.old.partition, client);
+    if (request.apply) await checkCanReplay(partition.old.partition, client);
     if (hasOtherAncestors) await partition.record.catchUp();
   }
-  const isPlanned = ({ excluded, replays }: Partition) => request.apply || excluded.size > 0 || (replays && partitions.length > 1);
+  const isPlanned = ({ excluded }: Partition) => request.apply || excluded.size > 0 || partitions.length > 1;
   const plans = await plansOf(partitions.filter(isPlanned), client);
   const hasExclusions = plans.some((plan) => plan.hasExclusions);
   await using recorder = new Recorder(source, partitions, client);
@@ -71,7 +71,7 @@ async function run(
   if (request.apply) {
     if (!request.isConfirmed) await confirm(plans, source, client);
     await recorder.begin(partitions);
-    for (const plan of plans) applied.push(await applyPlan(plan, client));
+    for (const plan of plans) applied.push(await applyPlan(plan, await recorder.admin(), client));
   }
   const summaries: Summary[] = [];
   for (const [at, partition] of partitions.entries())

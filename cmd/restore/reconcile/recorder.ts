@@ -9,10 +9,9 @@ import { earlierRunsOf } from './earlier-runs.ts';
 import type { NextStep } from './next-step.ts';
 import type { OldLog } from './old-log.ts';
 import type { Partition } from './partition.ts';
+import { RUN_AGAIN } from './restored-log.ts';
 import type { Source } from './sources.ts';
 import type { Summary } from './summary.ts';
-
-const RUN_AGAIN = 'run the same command again, which repeats nothing';
 
 export class Recorder implements AsyncDisposable {
   readonly #cluster: string;
@@ -100,18 +99,24 @@ export class Recorder implements AsyncDisposable {
   }
 
   async #write(record: ReconciliationRecord, kind: 'begun' | 'clean', source: RecordedSource): Promise<void> {
-    const { connect, ledger, writes } = this.#client;
-    this.#admin ??= await connect(undefined);
+    const admin = await this.admin();
+    await this.#client.writes.send(
+      () => RUN_AGAIN,
+      () => record.write(kind, source, admin),
+    );
+  }
+
+  /** The connection that may write during the pause. */
+  async admin(): Promise<Ledgerline> {
+    const { connect, ledger } = this.#client;
+    this.#admin ??= await connect();
     const admin = this.#admin;
     if (admin.cluster !== ledger.cluster)
       throw new CommandError(`the URL leads to both cluster ${ledger.cluster} and cluster ${admin.cluster}`, {
         code: 'WRONG_CLUSTER',
         hint: 'stop the old nodes, and list only restored nodes in the URL',
       });
-    await writes.send(
-      () => RUN_AGAIN,
-      () => record.write(kind, source, admin),
-    );
+    return admin;
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

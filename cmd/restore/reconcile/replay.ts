@@ -1,4 +1,4 @@
-// The pass of `--replay`: sends the missing transactions of a partition to its leader, in log order and in batches.
+// Sends the missing transactions of a partition to its leader, in log order and in batches.
 // Each batch is bound to the end of the log that the comparison has seen (docs/internals/replay.md).
 import { randomBytes } from 'node:crypto';
 import { LedgerlineError } from '@ledgerline/client';
@@ -11,6 +11,7 @@ import { shellLine } from '../../shared/shell.ts';
 import { type LoggedTransaction, transactionsIn } from '../source/logged-changes.ts';
 import { Comparison } from './comparison.ts';
 import type { ReconcileContext } from './context.ts';
+import { isObstacle } from './finding.ts';
 import { keyText } from './keys.ts';
 import type { Partition } from './partition.ts';
 import type { Plan } from './plan.ts';
@@ -41,7 +42,7 @@ export async function checkCanReplay(partition: number, { ledger, signal }: Reco
 }
 
 /** Adds to the counts. Leaves the index of the restored log up to date. */
-export async function replay(plan: Plan, counts: Counts, client: ReconcileContext): Promise<void> {
+export async function replay(plan: Plan, counts: Applied, client: ReconcileContext): Promise<void> {
   const { partition } = plan;
   const { restored, old } = partition;
   for (let idlePasses = 0; ; ) {
@@ -59,11 +60,11 @@ export async function replay(plan: Plan, counts: Counts, client: ReconcileContex
   }
 }
 
-export type Counts = Record<'replayed' | 'voided', number>;
+export type Applied = Record<'voided' | 'replayed', number>;
 
 class Pass {
   readonly #partition: Partition;
-  readonly #counts: Counts;
+  readonly #counts: Applied;
   readonly #client: ReconcileContext;
   #batch: Item[] = [];
   #batchBytes = 0;
@@ -72,7 +73,7 @@ class Pass {
   /** One batch is in flight while the next is built. It resolves with its failure, if any. */
   #sending: Promise<unknown> = Promise.resolve();
 
-  constructor(partition: Partition, counts: Counts, client: ReconcileContext) {
+  constructor(partition: Partition, counts: Applied, client: ReconcileContext) {
     this.#partition = partition;
     this.#counts = counts;
     this.#client = client;
@@ -95,12 +96,12 @@ class Pass {
 
   async #addAll({ lastReplay, isOverwriting }: Plan): Promise<void> {
     for await (const findings of new Comparison(this.#partition).findings(this.#client, 'replaying')) {
-      for (const { transaction, verdict, overwrites } of findings) {
+      for (const finding of findings) {
+        const { transaction, verdict, overwrites } = finding;
         // Services may have written since the plan was confirmed. That can shorten it, but never extends it.
-        if (transaction.offset > lastReplay || verdict.result === 'differs') return;
+        if (transaction.offset > lastReplay || isObstacle(finding)) return;
         if (overwrites !== undefined && !isOverwriting) return;
-        if (verdict.result !== 'missing') continue;
-        if (verdict.action !== 'replay' && verdict.action !== 'void') return;
+        if (verdict.action !== 'replay' && verdict.action !== 'void') continue;
         const { key } = transaction.fields;
         const creationOffset = key.kind === 'generated' ? (creationOffsetOf(key.bytes) ?? 0) : 0;
         while (this.#lastOffset < creationOffset) if (this.#add({ item: voidItem(paddingKey()), isVoid: true })) await this.#flush();
@@ -208,6 +209,6 @@ function paddingKey(): TransactionKey {
 function unsupportedError(partition: number): CommandError {
   return new CommandError(`the leader of partition ${partition} runs a version that cannot replay`, {
     code: 'VERSION_SKEW',
-    hint: 'upgrade the restored nodes to the version of this command, or omit --replay',
+    hint: 'upgrade the restored nodes to the version of this command',
   });
 }

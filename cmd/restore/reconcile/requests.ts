@@ -1,5 +1,5 @@
-// Rebuilds the request of an administrative transaction from its effects. The content hash in the log shows which
-// candidate was sent. Only that one may use the original key, or a retry of the original would get KEY_REUSED.
+// Determines which fields an update has set. The log has all settings of the account, but its content hash shows which
+// of them the request gave. A replay must not bring back the value of an excluded update through the others.
 import { equalBytes } from '#model/bytes.js';
 import { encodeAccountOperations, encodeAnnotations, type WireAccountOperation, type WireAnnotations } from '#protocol';
 import { type Content, contentDigest } from '../../../rpc/protocol/digests.ts';
@@ -11,10 +11,6 @@ const SUBSETS = 2 ** UPDATE_FIELDS.length;
 const COMBINED_CHANGES_MAX = 3;
 
 type Update = Extract<Change, { readonly kind: 'update' }>;
-
-export function annotationsOf({ outcome: { effectiveAt, tags } }: LoggedTransaction): WireAnnotations | undefined {
-  return effectiveAt === undefined && tags === '' ? undefined : { effectiveAt, tags };
-}
 
 /** The content hash that the transaction would have with these operations. */
 export function digestWith(
@@ -46,7 +42,7 @@ function withLikelyIds({ changes, outcome }: LoggedTransaction): Change[] {
   );
 }
 
-function* candidates({ changes, outcome }: LoggedTransaction): Generator<readonly Change[], void, undefined> {
+function* candidates({ changes }: LoggedTransaction): Generator<readonly Change[], void, undefined> {
   const updates = changes.filter(({ kind }) => kind === 'update').length;
   const independent = changes.length <= COMBINED_CHANGES_MAX ? updates : Math.min(updates, 1);
   for (let choice = 0; choice < SUBSETS ** independent; choice++) {
@@ -57,10 +53,6 @@ function* candidates({ changes, outcome }: LoggedTransaction): Generator<readonl
       return withFields(change, (at) => (subset & (1 << at)) !== 0);
     });
   }
-  // An account that already existed leaves no mutation. Its settings were probably those of the others in the list.
-  const opens = changes.filter((change) => change.kind === 'open');
-  const [byId, last] = [new Map(opens.map((open) => [open.id, open])), opens.at(-1)];
-  if (last !== undefined && opens.length === changes.length) yield outcome.accounts.map(({ id }) => byId.get(id) ?? { ...last, id });
 }
 
 /** The settings after an update, in a form that can be stored. */

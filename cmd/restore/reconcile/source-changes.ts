@@ -2,8 +2,7 @@
 // change, and whether it has overtaken another.
 import type { ScratchMap } from '../../../log/level/scratch-map.ts';
 import { type Change, isOrdered, type LoggedTransaction, subjectOf } from '../source/logged-changes.ts';
-import { RESUBMIT, SAME, type Verdict } from './finding.ts';
-import { substituteKeyOf } from './keys.ts';
+import type { Verdict } from './finding.ts';
 import { hasUnknownAccount, narrowed, originalOperations, settingsOf } from './requests.ts';
 
 /** Stands for the restored offset of a change that is still to be made. */
@@ -30,19 +29,6 @@ export class SourceChanges {
   /** Call it for an excluded transaction that has not committed. */
   exclude({ changes }: LoggedTransaction): void {
     for (const one of changes) if (one.kind === 'closePeriod') this.#excludedCloses.add(one.before);
-  }
-
-  repetitionOf(transaction: LoggedTransaction): Verdict {
-    const { fields, changes, outcome } = transaction;
-    const original = originalOperations(transaction);
-    if (original !== undefined) return { result: 'missing', action: 'repeat', key: fields.key.bytes, operations: original };
-    // Under another key, readers would receive the data twice if the service resubmitted it too.
-    const operations = fields.data.length > 0 ? undefined : this.#narrowedChanges(transaction);
-    if (operations === undefined) return RESUBMIT;
-    // A close whose time differs from its request found the period closed already.
-    const isLoneClose = changes.length === 1 && changes[0]?.kind === 'closePeriod' && outcome.accounts.length === 0;
-    if (changes.length === 0 || (isLoneClose && fields.key.kind === 'named')) return SAME;
-    return { result: 'missing', action: 'repeat', key: substituteKeyOf(transaction), operations };
   }
 
   /** One operation for each change, as it was requested if the content hash shows that. */

@@ -111,7 +111,7 @@ function onlyCluster<T extends { readonly cluster: string; readonly path: string
   if (other === undefined) return first;
   throw new CommandError(`${other.path} belongs to cluster ${other.cluster}, but ${first.path} belongs to ${first.cluster}`, {
     code: 'WRONG_CLUSTER',
-    hint: 'reconcile the sources of one cluster at a time: newest first with --replay, and otherwise oldest first',
+    hint: 'reconcile the sources of one cluster at a time, newest first',
   });
 }
 

@@ -2,7 +2,6 @@
 import { keyJson } from '../../../rpc/formats/transaction-json.ts';
 import { changeText, isRestriction } from '../source/logged-changes.ts';
 import { type Additions, additionsOf, BalanceDifferences } from './additions.ts';
-import type { Applied } from './apply.ts';
 import { Comparison } from './comparison.ts';
 import type { ReconcileContext } from './context.ts';
 import type { Finding } from './finding.ts';
@@ -10,6 +9,7 @@ import { keyOf, keyText } from './keys.ts';
 import type { OldLog } from './old-log.ts';
 import type { Partition } from './partition.ts';
 import { UNSEEN_DEPENDENCE } from './plan.ts';
+import type { Applied } from './replay.ts';
 
 /** Bounds each list of a summary. The list of transactions has the rest. */
 const NAMED_MAX = 1_000;
@@ -145,7 +145,7 @@ export class Summary {
       lines.push(`UNEXPECTED: ${old.partition}:${key} at new offset ${offset} moved or reserved money, but the source lacks it`);
     for (const { account, difference } of this.#balanceDifferences())
       lines.push(`the balance of '${account}' differs from the source's by ${difference}`);
-    if (this.partition.replays && this.#hasExclusions) lines.push(`WARNING: ${UNSEEN_DEPENDENCE}`);
+    if (this.#hasExclusions) lines.push(`WARNING: ${UNSEEN_DEPENDENCE}`);
     for (const warning of this.#warnings) lines.push(`WARNING: ${warning}`);
     for (const { offset, change } of this.#unapplied) lines.push(`NOT YET APPLIED: ${change} at offset ${offset}`);
     if (this.#unappliedCount > NAMED_MAX) lines.push(`NOT YET APPLIED: ${this.#unappliedCount - NAMED_MAX} more, which the list has`);

@@ -42,7 +42,7 @@ export class Warnings {
       return `it depends on ${verdict.dependsOn}, which is excluded or differs, and is not replayed`;
     const lostDebit = verdict.result === 'same' ? this.#dependents.lostDebitOf(transaction) : undefined;
     if (lostDebit !== undefined) return `it has committed, although its debit is lost with ${lostDebit}: correct that under a new key`;
-    if (match?.isPaired && this.#partition.replays && !this.#partition.isParent)
+    if (match?.isPaired && !this.#partition.isParent)
       return `the equal transaction at new offset ${match.offset} counts as its resubmission. If that is another one of a later cluster, repeat this one under a new key`;
     if (outcome.closedBefore !== undefined && outcome.closedBefore > this.#redatedFrom)
       return 'the closed period has other totals, because resubmitted payments without a value date fall after it';

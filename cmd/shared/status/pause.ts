@@ -1,7 +1,7 @@
 // Describes the pause of a restored cluster. It is not a concern, because rollouts wait for `status --check` to pass.
 import type { ClusterStatus } from '@ledgerline/client';
 
-export const PAUSE_REMEDY = 'run `ledgerline reconcile SOURCE --apply --replay` on the old data, then run `ledgerline resume`';
+export const PAUSE_REMEDY = 'run `ledgerline reconcile SOURCE --apply` on the old data, then run `ledgerline resume`';
 
 /** `undefined` if no partition is paused. */
 export function pauseText({ partitions }: ClusterStatus): string | undefined {

@@ -128,7 +128,7 @@ async function drill(): Promise<void> {
   await payments.archived();
   const resubmitted = payments.acknowledged.size;
   const reconcile = commandsAt(`${released}/${PAGE}#2-reconcile`)[0]?.replace('ledger2', 'drill') ?? assert.fail();
-  await assert.rejects(ns.shell([`${reconcile} --apply`]), /let the services resubmit/);
+  await assert.rejects(ns.shell([reconcile]), /run this command with --apply/);
   await resubmit([...payments.acknowledged.keys()].slice(Number(restored)), drillTls);
   // An archive cannot prove that it has every commit.
   await assert.rejects(ns.shell([reconcile]), /exit code 9/);
@@ -205,7 +205,6 @@ test('a paused restore pays every order once', async (context) => {
     const download = commandsOf('2-reconcile').filter((line) => !reconciles.includes(line));
     await ns.shell(download);
     for (const command of [withArchive, withClaims]) await assert.rejects(ns.shell([command]), /order:attempt-2/);
-    await assert.rejects(ns.shell([`${withClaims} --apply --yes`]), /top-up.*order:attempt-2/s);
     await assert.rejects(ns.kubectl('exec', 'ledger2-0', '--', 'ledgerline', 'resume'), UNFINISHED);
     await assert.rejects(markReconciled('ledger2'), /ledger2-prepare/);
     assert.match(await ns.kubectl('logs', 'job/ledger2-prepare'), UNFINISHED);

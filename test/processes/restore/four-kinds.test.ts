@@ -115,18 +115,13 @@ async function startSite(scope: Cleanups, kind: Kind, directory: string) {
   return { cluster, ledger, lose };
 }
 
-/** Follows the exit codes without --replay, so that the records supply every payment. Returns the last one. */
+/** The records supply what the sources lack. Returns the exit code of the command. */
 async function reconcileByPage(scope: Cleanups, cluster: DevCluster, { directory, source }: { directory: string; source: string[] }) {
   assert.deepEqual(GATEWAY.slice(1, 3), ['--reconcile', '--listen']);
   const gateway = await startGateway(scope, cluster, { args: ['--reconcile', '--tokens', join(directory, 'tokens.txt')] });
   const flags = RESUBMIT.slice(1).map((word) => (word.startsWith('http:') ? gateway.http : word));
-  const resubmit = (...through: string[]) => python(directory, `docs/${RESUBMIT[0]}`, [...flags, ...through]);
-  const apply = () => commandsOf(cluster).run('reconcile', ...source, '--apply');
-  let result = await apply();
-  for (; result.code === 1; result = await apply()) {
-    const through = result.out.match(/--through \d+:\d+/g) ?? assert.fail(result.out + result.err);
-    assert.match(await resubmit(...through.flatMap((flag) => flag.split(' '))), /resubmitted/);
-  }
+  const resubmit = () => python(directory, `docs/${RESUBMIT[0]}`, flags);
+  const result = await commandsOf(cluster).run('reconcile', ...source, '--apply');
   if (result.code === 9) {
     assert.match(result.out, /revocations and freezes/);
     const file = join(directory, 'records.ndjson');

@@ -74,8 +74,8 @@ test('the uncommitted void of a deposed leader does not take the key of a paymen
   for (const other of [archive, old.dataDirectory(others[0] ?? '')]) {
     const { transactions } = await reconcile(cluster, deposed, other, '--apply');
     assert.deepEqual(
-      transactions.map(({ key, action }) => [key, action]),
-      [['paid', 'resubmit']],
+      transactions.map(({ key, kind, result }) => [key, kind, result]),
+      [['paid', 'record', 'same']],
     );
   }
   assert.match((await commandsOf((await restorePaused(context, archive)).cluster).run('reconcile', deposed)).err, /OTHER_HISTORY/);
@@ -109,7 +109,7 @@ test('a gap after the fork is refused, unless another source fills it', LONG, as
 });
 
 for (const fixture of ['cluster-format-2/backup', 'cluster-format-3/backup', 'release-6f3c8a0/backup']) {
-  test(`it lists every transaction of ${fixture}, and repeats its first changes`, LONG, async (context) => {
+  test(`it lists every transaction of ${fixture}, and replays it`, LONG, async (context) => {
     const source = join('test/fixtures', fixture);
     const { partitions, limits } = (await openBackup(source)).manifest;
     const to = partitions.map(({ partition, base }) => `${partition}:${base.nextOffset - 1}`);
@@ -119,10 +119,6 @@ for (const fixture of ['cluster-format-2/backup', 'cluster-format-3/backup', 're
       transactions.length,
       partitions.reduce((sum, { base, last }) => sum + last.nextOffset - base.nextOffset, 0),
     );
-    assert.equal(next.step, 'resubmit');
-    assert.deepEqual(
-      transactions.filter(({ kind, action }) => kind === 'change' && action === 'resubmit'),
-      [],
-    );
+    assert.deepEqual([next.step, transactions.filter(({ result }) => result !== 'same')], ['records', []]);
   });
 }

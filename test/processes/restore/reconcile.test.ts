@@ -1,4 +1,4 @@
-// `ledgerline reconcile` on real nodes: what it repeats and in which order, its results, and its exit code.
+// `ledgerline reconcile` on real nodes: what it puts back and in which order, its results, and its exit code.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Accounts, Ledgerline, SubmitReceipt } from '@ledgerline/client';
@@ -7,20 +7,22 @@ import { Random } from '../../../cmd/shared/random.ts';
 import type { DevCluster } from '../../../cmd/testkit/dev-cluster.ts';
 import { asset, buy, expiryOf, fund, resultsOf, startSite, sweep } from '../../support/lost-site.ts';
 import { commandInProcess, exitOf, startCommand, temporaryDirectory, variablesFor } from '../../support/processes.ts';
-import { booksOf, connectTo, type Recorded, reconcile, reconcileFully } from '../../support/reconciliation.ts';
+import { booksOf, connectTo, reconcile } from '../../support/reconciliation.ts';
 
 const LONG = { timeout: 300_000 };
 
-test('a revocation waits for the payments before it, and a sweep for the expiry before it', LONG, async (context) => {
+test('a revocation follows the payments before it, and a sweep the expiry before it', LONG, async (context) => {
   const site = await startSite(context, { isTls: true });
   const clients = new Map<string, Ledgerline>();
   const connectCallers = async (cluster: DevCluster) => {
     for (const name of ['s', 'p']) clients.set(name, await connectTo(context, cluster, { onBehalfOf: { name, role: 'scoped' } }));
   };
   const as = (name: string) => (clients.get(name) ?? assert.fail()).accounts();
-  const records: Recorded[] = [];
-  const commit = async (resubmit: () => Promise<SubmitReceipt>) =>
-    records.push({ partition: 1, offset: (await resubmit()).offset, resubmit });
+  const retries: (() => Promise<SubmitReceipt>)[] = [];
+  const commit = async (request: () => Promise<SubmitReceipt>) => {
+    await request();
+    retries.push(request);
+  };
   await site.accounts.grant({ key: 'g1', name: 's', keyPrefix: 's:', debit: ['*'], credit: ['*'], read: ['*'], manage: ['*'] });
   await site.accounts.grant({ key: 'g2', name: 'p', keyPrefix: 'p:', debit: ['bob'], credit: ['shop'] });
   await connectCallers(site.cluster);
@@ -61,19 +63,15 @@ test('a revocation waits for the payments before it, and a sweep for the expiry 
   const listed = await reconcile(site.cluster, source);
   assert.deepEqual([listed.code, listed.next.step, listed.partitions[0]?.resubmitThrough], [1, 'apply', fork]);
   assert.equal(await site.ledger.committedOffset(), fork);
-  const { out } = await site.run('reconcile', source, '--apply');
-  assert.match(out, /^missing +resubmit 1:s:payout {2}offset \d+ by s: 8100 from 'shop' to 'bank'$/m);
+  const { out } = await site.run('reconcile', source);
+  assert.match(out, /^missing +replay +1:s:payout {2}offset \d+ by s: 8100 from 'shop' to 'bank'$/m);
   assert.match(out, /NOT YET APPLIED: grant 'p' was revoked.*\n.*NOT YET APPLIED: account 'bob' was updated \(frozen/);
-  assert.match(out, new RegExp(`\nnext step: let the services resubmit with --through 1:${fork + 12} .*\n$`));
 
-  const reports = await reconcileFully(site.cluster, [source], records);
-  assert.deepEqual(
-    reports.map(({ code, next }) => `${code} ${next.step}`),
-    ['1 resubmit', '1 resubmit', '0 resume'],
-  );
+  const report = await site.replay(source);
+  assert.deepEqual([report.code, report.next.step], [0, 'resume']);
   assert.equal((await site.accounts.transaction('s:open'))?.caller, 's');
   await site.run('resume');
-  for (const { resubmit } of records.slice(-4)) assert.equal(((await resubmit()) as SubmitReceipt).duplicate, true);
+  for (const retry of retries.slice(-5)) assert.equal((await retry()).duplicate, true);
   for (const key of ['s:a:1', 's:b:1', 'refused']) await assert.rejects(site.accounts.transfer(buy(key, 'ann', 1200n)), { code: 'VOID' });
   assert.deepEqual(await booksOf(site.ledger), books);
   const lines = (await site.run('reconcile', source, '-o', 'ndjson')).out
@@ -81,7 +79,7 @@ test('a revocation waits for the payments before it, and a sweep for the expiry 
     .split('\n')
     .map((line) => JSON.parse(line));
   assert.equal(lines.pop().next.step, 'none');
-  assert.deepEqual(lines, reports.at(-1)?.transactions);
+  assert.deepEqual(lines, report.transactions);
   assert.match((await site.run('reconcile', source, '--apply')).err, /NOT_PAUSED/);
 });
 
@@ -114,7 +112,7 @@ test('a difference fails the command and stops later changes, until it is exclud
 
   const report = await reconcile(site.cluster, source, '--apply');
   const expected =
-    'declined differs, fund same, sweep differs, voided differs, tagged differs, hold same, (expiry) differs, grant same, revoke differs, freeze repeat';
+    'declined differs, fund same, sweep differs, voided differs, tagged differs, hold same, (expiry) differs, grant same, revoke differs, freeze replay';
   assert.equal(resultsOf(report).join(', '), expected);
   assert.deepEqual([report.next.step, report.partitions[0]?.added.count], ['exclude', 1]);
   await site.accounts.update({ key: 'freeze', id: 'bob', status: 'frozen' });
@@ -156,85 +154,52 @@ test('after a recovery target, the plan needs confirmation, and an excluded mist
     ...['bad-limit', 'bad', 'bad-hold', 'bad-open'].flatMap((key) => ['--exclude', `1:${key}`]),
   ];
   const answering = (answer: string) => commandInProcess(args, { env: variablesFor(site.cluster), ask: async () => answer });
-  assert.match((await site.run(...args)).err, /^plan: void 1:bad-limit .*^plan: repeat 1:note .*not confirmed.*--yes/ms);
+  assert.match((await site.run(...args)).err, /^plan: void 1:bad-limit .*^plan: replay 1:note .*not confirmed.*--yes/ms);
   assert.equal((await answering('')).code, 2);
   for (const wrong of ['1:bda', 'bad', '2:bad', `1:ledgerline:resume:${site.ledger.cluster.slice(0, 32)}`])
     assert.equal((await site.run(...args, '--yes', '--exclude', wrong)).code, 2, wrong);
   assert.equal(await site.ledger.committedOffset(), 1);
 
-  assert.match((await answering('y')).err, /WOULD_DECLINE: cannot repeat 1:dependent.*add --exclude 1:dependent/s);
+  assert.match((await answering('y')).err, /WOULD_DECLINE: cannot replay 1:dependent.*add --exclude 1:dependent/s);
   const report = await reconcile(site.cluster, ...args.slice(1), '--exclude', '1:dependent', '--yes');
   assert.deepEqual([report.code, resultsOf(report).filter((line) => !line.endsWith('excluded'))], [0, ['note same', 'close same']]);
-  assert.match(report.transactions.find(({ key }) => key === 'close')?.warning ?? '', /under another key/);
   const { min, status, metadata } = (await site.accounts.get('ann')) ?? assert.fail();
   assert.deepEqual([min, status, metadata], [0n, 'closed', { vip: true }]);
   await assert.rejects(site.accounts.transfer(fund('bad', 'bob', 999n)), { code: 'VOID' });
-  await close().commit();
+  assert.equal((await close().commit()).duplicate, true);
 });
 
-test('a close that an excluded one had covered is left to its service', LONG, async (context) => {
-  const site = await startSite(context);
-  const close = (key: string, before: string) => site.accounts.closePeriod({ key, before: new Date(before) });
-  await close('mistake', '2021-01-01');
-  await close('intended', '2020-01-01');
-  const args = [(await site.lose()).source, '--apply', '--exclude', '1:mistake'];
-  assert.deepEqual(resultsOf(await reconcile(site.cluster, ...args)), ['mistake excluded', 'intended resubmit']);
-  await close('intended', '2020-01-01');
-  assert.equal((await reconcile(site.cluster, ...args)).code, 0);
-});
-
-test('generated keys and releases are reconciled across two restores', LONG, async (context) => {
+test('generated keys and expiries are reconciled across two restores', LONG, async (context) => {
   const site = await startSite(context);
   const record = () => site.ledger.submit({ type: 'visit', data: 'same' });
-  const hold = () => site.accounts.hold({ ...fund('hold', 'dee', 1n), expiresInMs: 1 });
   await site.accounts.open({ id: 'dee', asset });
   await site.accounts.open({ id: 'dee', asset });
   await assert.rejects(site.accounts.open({ id: 'dee', asset: 'USD/2' }));
-  await hold();
+  await site.accounts.hold({ ...fund('hold', 'dee', 1n), expiresInMs: 1 });
   await expiryOf(site.accounts, 'hold');
   await record();
   await record();
-  await site.accounts.grant({ key: 'grant', name: 'x', read: ['*'] });
-  const first = (await site.lose()).source;
   await site.save();
-  const apply = async (source: string) => resultsOf(await reconcile(site.cluster, source, '--apply'));
-  await apply(first);
-  await hold();
-  await apply(first);
+  const partial = site.backup;
+  await site.accounts.grant({ key: 'grant', name: 'x', read: ['*'] });
+  const first = (await site.lose('1')).source;
+  await site.save();
   await record();
-  const expected = [
-    '(change) same',
-    '(change) same',
-    '(decline) same',
-    'hold same',
-    '(expiry) same',
-    '(record) same',
-    '(record) resubmit',
-    'grant repeat',
-  ];
-  assert.deepEqual(await apply(first), expected);
+  assert.equal((await site.replay(partial, '--yes')).partitions[0]?.applied?.replayed, 5);
   await site.run('resume');
   await site.accounts.revoke({ key: 'newer', name: 'x' });
 
   const second = (await site.lose()).source;
-  const reports = await reconcileFully(
-    site.cluster,
-    [second],
-    [
-      { partition: 1, offset: 5, resubmit: hold },
-      { partition: 1, offset: 7, resubmit: record },
-    ],
-  );
-  assert.deepEqual([reports.at(-1)?.code, reports.at(-1)?.next.step], [9, 'later-source']);
-  assert.deepEqual(await apply(first), expected);
-  await record();
+  assert.equal((await site.replay(second)).code, 0);
+  const results = resultsOf(await reconcile(site.cluster, first));
+  assert.deepEqual([results.length, results.filter((result) => !result.endsWith('same'))], [8, ['grant replay']]);
   assert.match((await site.run('reconcile', first, '--apply')).err, /has a newer change of grant 'x'.*not confirmed/s);
-  const { code, next } = await reconcile(site.cluster, first, '--apply', '--exclude', '1:grant');
-  assert.deepEqual([code, next.step], [9, 'later-source']);
+  const { code, next } = await site.replay(first, '--exclude', '1:grant', '--yes');
+  assert.deepEqual([code, next.step], [0, 'resume']);
   assert.match((await site.run('reconcile', first, second)).err, /WRONG_CLUSTER.*one cluster at a time/s);
 });
 
-test('runs that are killed or that race repeat each change once, in order', LONG, async (context) => {
+test('runs that are killed or that race replay each change once, in order', LONG, async (context) => {
   const site = await startSite(context);
   const numbers = Array.from({ length: 150 }, (_, at) => at);
   await Promise.all(numbers.map((at) => assert.rejects(site.accounts.transfer(buy(`declined-${at}`, 'ann', 1n)))));
@@ -251,16 +216,15 @@ test('runs that are killed or that race repeat each change once, in order', LONG
     for await (const _written of site.ledger.tail({ from: offset, to: offset })) child.kill('SIGKILL');
     await exited;
   }
-  const reports = await Promise.all([1, 2].map(() => reconcile(site.cluster, source, '--apply')));
+  const runs = await Promise.all([1, 2].map(() => site.run('reconcile', source, '--apply')));
   let written = 0;
   for await (const { key } of site.ledger.tail({ to: await site.ledger.committedOffset() })) if (!isResumeKey(key)) written++;
-  assert.deepEqual([reports.map(({ code }) => code), await booksOf(site.ledger), written], [[0, 0], books, end]);
+  assert.deepEqual([runs.map(({ code }) => code), await booksOf(site.ledger), written], [[0, 0], books, end]);
 });
 
 test('a random history of two partitions ends with the same books, and every retry changes nothing', LONG, async (context) => {
   const random = new Random(Number(process.env.PROPERTY_SEED ?? 1));
   const site = await startSite(context, { partitions: 2 });
-  const records: Recorded[] = [];
   const retries: (() => Promise<unknown>)[] = [];
   const known = [1, 2].map(() => ({ ids: ['ann', 'bob', 'cy'], holds: ['none'], payments: ['none'] }));
   for (let step = 0; step < 200; step++) {
@@ -297,12 +261,11 @@ test('a random history of two partitions ends with the same books, and every ret
     if (!receipt) continue;
     ({ open: ids, hold: holds, expiring: holds, buy: payments })[name]?.push(key);
     if (name === 'expiring') await expiryOf(site.ledger.accounts({ partition }), key);
-    if (!['open', 'update', 'grant', 'revoke'].includes(name)) records.push({ partition, offset: receipt.offset, resubmit });
   }
   const books = await booksOf(site.ledger);
   const { source } = await site.lose();
-  const last = (await reconcileFully(site.cluster, [source], records)).at(-1);
-  assert.equal(last?.code, 0, last?.next.text);
+  const { code, next } = await site.replay(source);
+  assert.equal(code, 0, next.text);
   await site.run('resume');
   for (const retry of retries.reverse()) await retry();
   assert.deepEqual(await booksOf(site.ledger), books);

@@ -1,4 +1,4 @@
-// `ledgerline reconcile --replay` with exclusions: where it stops, and what it changes in the later transactions.
+// `ledgerline reconcile --apply` with exclusions: where it stops, and what it changes in the later transactions.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Decision, Ledgerline, Posting } from '@ledgerline/client';
@@ -33,7 +33,7 @@ test('the replay stops at each dependent of an exclusion, and one plan lists the
   const { source } = await site.lose('1');
   const args = [source, ...excluding('1:bad-put', '1:bad-payment', '1:bad-hold', '1:bad-brief', '1:bad-grant')];
 
-  const plan = (await site.run('reconcile', ...args, '--apply', '--replay')).err;
+  const plan = (await site.run('reconcile', ...args, '--apply')).err;
   assert.match(plan, /^plan: replay 1:independent .*^plan: leave 1:locks .*^plan: leave 1:p:granted .*`require`.*not confirmed/ms);
   assert.doesNotMatch(plan, /p:regranted/);
   const stopped = await site.replay(...args, '--yes');
@@ -73,11 +73,11 @@ test('an update is narrowed, and a replay that would be declined keeps its key a
   await site.accounts.transfer(buy('overdraws', 'ann', 50n));
   await site.accounts.transfer(fund('later', 'ann', 80n));
   const args = [(await site.lose()).source, '--exclude', '1:bad-limit'];
-  const { code, err } = await site.run('reconcile', ...args, '--apply', '--replay');
+  const { code, err } = await site.run('reconcile', ...args, '--apply');
   assert.match(err, /WOULD_DECLINE: cannot replay 1:overdraws of offset 4: .*add --exclude 1:overdraws/s);
   assert.deepEqual(
     [code, ...resultsOf(await reconcile(site.cluster, ...args)).slice(1)],
-    [1, 'note same', 'overdraws resubmit', 'later resubmit'],
+    [1, 'note same', 'overdraws replay', 'later replay'],
   );
   assert.equal((await site.replay(...args, '--exclude', '1:overdraws')).code, 0);
   const { min, metadata, balance } = (await site.accounts.get('ann')) ?? assert.fail();
@@ -112,7 +112,7 @@ test('a replay needs confirmation before it overwrites state that a service has 
   await append('second');
   const { source } = await site.lose();
   await append('second');
-  const { code, err } = await site.run('reconcile', source, '--apply', '--replay');
+  const { code, err } = await site.run('reconcile', source, '--apply');
   assert.match(err, /^plan: replay 1:first .*has a newer change of the state locked as 'list'.*not confirmed/s);
   assert.equal(code, 2);
 });
@@ -127,6 +127,7 @@ test('a transaction that only its service can repeat stops the pass, and is the 
   const args = [(await site.lose()).source, '--exclude', '1:mistake'];
   const report = await site.replay(...args);
   assert.deepEqual([report.next.step, ...resultsOf(report).slice(1)], ['resubmit', 'intended resubmit', '(decline) void', 'later replay']);
+  assert.match(report.next.text, /^let the services resubmit with --through 1:3 /);
   await close('intended', '2020-01-01');
   assert.equal((await site.replay(...args)).code, 0);
 });
@@ -185,7 +186,7 @@ test('the end of a saga waits for an excluded credit, and a credit without its d
     transactions.slice(2, 4).map(({ result, dependsOn }) => dependsOn ?? result),
     ['same', credit],
   );
-  const report = await reconcile(site.cluster, source, '--replay', ...excluding(credit, '2:debit-1'));
+  const report = await reconcile(site.cluster, source, ...excluding(credit, '2:debit-1'));
   assert.match(report.transactions[1]?.warning ?? '', /it has committed, although its debit is lost with 2:debit-1/);
 });
 

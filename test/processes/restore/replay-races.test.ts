@@ -1,4 +1,4 @@
-// `ledgerline reconcile --replay` while something else happens: a kill, a service, another run, `resume`, or a change
+// `ledgerline reconcile --apply` while something else happens: a kill, a service, another run, `resume`, or a change
 // of leader.
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
@@ -34,7 +34,7 @@ async function lostSite(context: TestContext, nodes = 1) {
     let count = 0;
     writes.send = (nextStep, write) => send(nextStep, () => around(++count, write));
     const connect = () => connectTo(context, site.cluster);
-    const request = { sources: [source], options: {}, apply: true, replay: true, exclude: [], isConfirmed: false, resumeCommand: '' };
+    const request = { sources: [source], options: {}, apply: true, exclude: [], isConfirmed: false, resumeCommand: '' };
     return (await reconcile(request, { ...work, ledger: site.ledger, timeoutMs: READY_MS, connect, writes }, async () => {})).exit;
   };
   const replayRacing = (isDue: (number: number) => boolean, act: () => Promise<unknown>) =>
@@ -64,13 +64,13 @@ test('processes that are killed, and then two at once, replay each transaction o
   const { site, source, checkBooks } = await lostSite(context);
   const env = { ...variablesFor(site.cluster), TMPDIR: await temporaryDirectory(context) };
   for (const offset of [2, 10]) {
-    const child = startCommand(['reconcile', source, '--apply', '--replay'], { env });
+    const child = startCommand(['reconcile', source, '--apply'], { env });
     const exited = exitOf(child);
     child.stdout?.resume();
     for await (const _written of site.ledger.tail({ from: offset, to: offset })) child.kill('SIGKILL');
     await exited;
   }
-  const runs = await Promise.all([1, 2].map(() => site.run('reconcile', source, '--apply', '--replay')));
+  const runs = await Promise.all([1, 2].map(() => site.run('reconcile', source, '--apply')));
   for (const { code, err } of runs) if (code !== 0) assert.match(err, /CONFLICT/);
   assert.equal((await site.replay(source)).code, 0);
   await checkBooks();

@@ -1,4 +1,4 @@
-// `ledgerline reconcile --replay` with sources that prove less than every commit, with earlier cluster formats, and
+// `ledgerline reconcile --apply` with sources that prove less than every commit, with earlier cluster formats, and
 // with nodes of the last release that cannot replay.
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
@@ -34,7 +34,7 @@ test('the disk of a deposed leader is replayed only to its last proven offset, e
   await old.stop('SIGKILL');
 
   const { cluster } = await restorePaused(context, early);
-  const replay = (...ids: string[]) => reconcile(cluster, proof, ...ids.map((id) => old.dataDirectory(id)), '--apply', '--replay', '--yes');
+  const replay = (...ids: string[]) => reconcile(cluster, proof, ...ids.map((id) => old.dataDirectory(id)), '--apply', '--yes');
   const partial = await replay(leader);
   assert.deepEqual([partial.code, ...resultsOf(partial)], [1, 'proven same', 'attempt-1 resubmit']);
   const complete = await replay(...others);
@@ -78,7 +78,7 @@ test('the log of a release without accounts is replayed in cluster format 1', RE
   const source = old.dataDirectory('n1');
   const backup = await saveBackup(old, join(await temporaryDirectory(context), 'backup'), '--from-data', source);
   const { cluster } = await restorePaused(context, backup, { to: ['1'] });
-  assert.equal((await reconcile(cluster, source, '--apply', '--replay', '--yes')).code, 0);
+  assert.equal((await reconcile(cluster, source, '--apply', '--yes')).code, 0);
   const ledger = await connectTo(context, cluster);
   const { value, receipt } = await append(ledger, 'b');
   const list = (
@@ -98,7 +98,7 @@ for (const format of [2, 3, 4]) {
     const options = { limits, partitions: partitions.length };
     const to = partitions.map(({ partition, base }) => `${partition}:${base.nextOffset - 1}`);
     const { cluster } = await restorePaused(context, source, { ...options, to });
-    const report = await reconcile(cluster, source, '--apply', '--replay', '--yes');
+    const report = await reconcile(cluster, source, '--apply', '--yes');
     assert.deepEqual([report.code, report.next.step], [9, 'records']);
     assert.notEqual(report.partitions[0]?.applied?.replayed, 0);
     const [replayed, restored] = [
@@ -128,7 +128,7 @@ test('a leader of 0.7.0 refuses the replay, and its nodes answer the retries of 
   const { source } = await site.lose();
   const { cluster } = site;
   await makeLeader(cluster, 'n1');
-  assert.match((await site.run('reconcile', source, '--apply', '--replay')).err, /VERSION_SKEW.*cannot replay/);
+  assert.match((await site.run('reconcile', source, '--apply')).err, /VERSION_SKEW.*cannot replay/);
   assert.equal(await site.ledger.committedOffset(), 1);
 
   await makeLeader(cluster, 'n2');

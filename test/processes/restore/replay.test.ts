@@ -1,4 +1,4 @@
-// `ledgerline reconcile --replay` on single nodes: generated keys, two restores in a row, who may replay, and the money
+// `ledgerline reconcile --apply` on single nodes: generated keys, two restores in a row, who may replay, and the money
 // of the pause that the source lacks.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -7,8 +7,11 @@ import { issue } from '../../../cmd/shared/authority.ts';
 import { tlsFilesOf } from '../../../cmd/testkit/dev-tls.ts';
 import { DEFAULT_CLUSTER_LIMITS } from '../../../consensus/vocabulary/limits.ts';
 import { asset, buy, excluding, expiryOf, fund, nameOf, resultsOf, startSite, sweep } from '../../support/lost-site.ts';
+import { needs } from '../../support/prerequisites.ts';
 import { commandInProcess, variablesFor } from '../../support/processes.ts';
 import { booksOf, type Report, reconcile } from '../../support/reconciliation.ts';
+import { LAST_RELEASE, releasedVersion } from '../../support/released.ts';
+import { runProgram } from '../../support/released-programs.ts';
 
 const LONG = { timeout: 300_000 };
 const endOf = ({ code, next }: Report) => `${code} ${next.step}`;
@@ -42,14 +45,15 @@ test('one run of an admin puts two partitions back, and every retry returns its 
     await issue(`${directory}/certs`, { name: role, role, days: 1 }, { isNew: false });
     const { certificate, key } = tlsFilesOf(role, directory);
     const env = { ...variablesFor(site.cluster), LEDGERLINE_TLS_CERTIFICATE: String(certificate), LEDGERLINE_TLS_KEY: String(key) };
-    assert.match((await commandInProcess(['reconcile', source, '--apply', '--replay'], { env })).err, /FORBIDDEN/);
+    assert.match((await commandInProcess(['reconcile', source, '--apply'], { env })).err, /FORBIDDEN/);
   }
-  const listed = await reconcile(site.cluster, source, '--replay');
+  const listed = await reconcile(site.cluster, source);
   assert.deepEqual([endOf(listed), ...resultsOf(listed).slice(0, 2)], ['1 apply', 'declined void', 'fund replay']);
   assert.equal(await site.ledger.committedOffset({ partition: 1 }), 1);
 
-  const report = await site.replay(source);
-  assert.deepEqual([endOf(report), report.partitions[0]?.applied], ['0 resume', { voided: 1, repeated: 0, released: 0, replayed: 9 }]);
+  // The retired flag is accepted.
+  const report = await site.replay(source, '--replay');
+  assert.deepEqual([endOf(report), report.partitions[0]?.applied], ['0 resume', { voided: 1, replayed: 9 }]);
   assert.equal(endOf(await reconcile(site.cluster, source)), '0 resume');
   assert.equal((await site.run('resume')).code, 0);
   for (const [at, request] of requests.entries()) {
@@ -109,16 +113,20 @@ test('equal transactions with generated keys pay once each, whatever was exclude
   await site.tip('bob', 5n);
   await site.tip('cy', 5n, february);
   await site.tip('cy', 5n, january);
-  const results = async (...flags: string[]) => (await reconcile(site.cluster, source, ...flags)).transactions.map(({ result }) => result);
-  assert.deepEqual((await results()).slice(-2), ['same', 'same']);
+  const results = async () => (await reconcile(site.cluster, source)).transactions.map(({ result, action }) => action ?? result);
+  // Both were resubmitted, so only their keys are left to void.
+  assert.deepEqual((await results()).slice(-2), ['void', 'void']);
 
   assert.equal(endOf(await site.replay(source, ...excluding(...mistakes.map(nameOf)))), '0 resume');
   assert.deepEqual(await Promise.all(['ann', 'bob', 'cy'].map(site.balanceOf)), [5n, 5n, 10n]);
   // The second payment has its own key, so it cannot stand for the first.
-  assert.deepEqual((await results('--replay')).slice(0, 2), ['differs', 'same']);
+  assert.deepEqual((await results()).slice(0, 2), ['differs', 'same']);
 });
 
-test('a replay continues a reconciliation that began without it', LONG, async (context) => {
+test('a replay continues a reconciliation that has used substitute keys', {
+  ...LONG,
+  skip: needs('the release history'),
+}, async (context) => {
   const site = await startSite(context);
   const opened = await site.accounts.open({ id: 'dee', asset });
   const mistake = await site.tip('dee', 1n);
@@ -126,7 +134,8 @@ test('a replay continues a reconciliation that began without it', LONG, async (c
   await site.tip('dee', 300n);
   const { source } = await site.lose();
   const flags = excluding(nameOf(mistake));
-  assert.match((await reconcile(site.cluster, source, '--apply', ...flags)).next.text, /resubmit.*With --apply --replay/);
+  const { main } = await releasedVersion(LAST_RELEASE);
+  assert.match((await runProgram(main, 'reconcile', source, '--apply', ...flags, '--url', site.cluster.url)).text, /1 voided, 1 repeated/);
   await site.accounts.transfer(fund('resubmitted', 'dee', 20n));
   assert.equal(endOf(await site.replay(source)), '1 exclude');
   assert.equal(await site.balanceOf('dee'), 20n);
@@ -152,7 +161,7 @@ test('money of the pause that a complete source lacks fails the run, until it is
   assert.deepEqual(await check('1:correction'), ['ordre-1', 'reserved']);
   assert.deepEqual(await check('1:bad'), ['ordre-1']);
 
-  const refused = await site.run('reconcile', source, '--apply', '--replay', '--exclude', '1:bad');
+  const refused = await site.run('reconcile', source, '--apply', '--exclude', '1:bad');
   assert.match(refused.err, /not confirmed: .*1:ordre-1 has the legs of a transaction of the source/);
   assert.equal((await first?.().get('ann'))?.balance, 100n);
   const report = await site.replay(source, '--exclude', '1:bad', '--yes');
@@ -187,8 +196,8 @@ test('after two restores, the next steps lead through the latest source and then
   const second = (await site.lose()).source;
   await dated();
 
-  assert.equal(endOf(await reconcile(site.cluster, first, '--replay')), '1 later-source');
-  assert.match((await site.run('reconcile', first, '--apply', '--replay')).err, /could replay what cluster \w+ has excluded/);
+  assert.equal(endOf(await reconcile(site.cluster, first)), '1 later-source');
+  assert.match((await site.run('reconcile', first, '--apply')).err, /could replay what cluster \w+ has excluded/);
   const latest = await site.replay(second);
   assert.equal(endOf(latest), '0 resume');
   assert.match(latest.next.text, /^if the loss of cluster \w+ was not fully reconciled, run this command with its sources/);
@@ -209,9 +218,8 @@ test('what services resubmit for an earlier cluster is not unexpected in the run
   const first = (await site.lose()).source;
   await site.save();
   const second = (await site.lose()).source;
-  assert.equal(endOf(await reconcile(site.cluster, first)), '1 apply');
-  assert.equal(endOf(await reconcile(site.cluster, first, '--apply')), '1 resubmit');
+  assert.equal(endOf(await site.replay(second)), '9 later-source');
   await pay();
-  assert.equal(endOf(await reconcile(site.cluster, first, '--apply')), '9 later-source');
-  assert.equal(endOf(await reconcile(site.cluster, second, '--apply')), '0 resume');
+  assert.equal(endOf(await site.replay(first)), '0 resume');
+  assert.equal(endOf(await site.replay(second)), '0 resume');
 });

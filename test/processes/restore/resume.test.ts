@@ -9,7 +9,6 @@ import { resumeCluster } from '../../../cmd/restore/resume.ts';
 import { KubernetesApi } from '../../../cmd/shared/kubernetes-api.ts';
 import type { DevCluster, DevClusterOptions } from '../../../cmd/testkit/dev-cluster.ts';
 import { fakeKubernetes } from '../../support/kubernetes-api.ts';
-import { needs } from '../../support/prerequisites.ts';
 import {
   commandInProcess,
   commandsOf,
@@ -23,11 +22,11 @@ import {
   variablesFor,
 } from '../../support/processes.ts';
 import { connectTo, reconcile, restorePaused, saveBackup } from '../../support/reconciliation.ts';
-import { releasedVersion } from '../../support/released.ts';
-import { runProgram } from '../../support/released-programs.ts';
 
 const LONG = { timeout: 300_000 };
 const UNFINISHED = /NOT_READY: no partition was resumed: the reconciliation of partition \d is unfinished.*ledgerline resume --force/s;
+/** A replay stops at this use of the key `lost`, until it is excluded. */
+const OTHER = { type: 'note', key: 'lost', data: 'other' };
 const note = (key: string, partition = 1) => ({ type: 'note', key, data: key, partition });
 
 /** An old cluster with one transaction in each partition, and its backup. */
@@ -63,6 +62,7 @@ test('an unfinished partition keeps all of them paused, until a clean run of an 
   await ledger.submit(note('lost', 2));
   const source = await save('later');
   const { cluster, admin, run, json } = await restore({ isTls: true });
+  await admin.submit({ ...OTHER, partition: 2 });
   assert.equal((await reconcile(cluster, source, '--apply')).code, 1);
   const refused = await run('resume');
   assert.equal(refused.code, 1);
@@ -74,22 +74,22 @@ test('an unfinished partition keeps all of them paused, until a clean run of an 
   assert.match(shorter.next.text, /partition 2 is unfinished/);
   assert.match((await run('resume')).err, UNFINISHED);
 
-  await admin.submit(note('lost', 2));
+  const accepted = [source, '--exclude', '2:lost'];
   const env = variablesFor(cluster);
   const certificates = join(directory, 'reader');
   await cp(join(env.LEDGERLINE_TLS_CA ?? '', '..'), certificates, { recursive: true });
   const issued = await commandInProcess(['certs', 'issue', 'auditor', '--role', 'reader', '--dir', certificates]);
   assert.equal(issued.code, 0, issued.err);
   const reader = { LEDGERLINE_TLS_CERTIFICATE: join(certificates, 'auditor.crt'), LEDGERLINE_TLS_KEY: join(certificates, 'auditor.key') };
-  const listed = await commandInProcess(['reconcile', source], { env: { ...env, ...reader } });
+  const listed = await commandInProcess(['reconcile', ...accepted], { env: { ...env, ...reader } });
   assert.equal(listed.code, 9, listed.err);
   assert.match(listed.out, /next step: .*unfinished.*as an admin/);
   assert.match((await run('resume')).err, UNFINISHED);
 
-  const clean = await reconcile(cluster, source);
+  const clean = await reconcile(cluster, ...accepted);
   assert.deepEqual([clean.code, clean.partitions.map(({ added }) => added.count)], [9, [0, 0]]);
   const end = await admin.committedOffset({ partition: 2 });
-  await reconcile(cluster, source);
+  await reconcile(cluster, ...accepted);
   assert.equal(await admin.committedOffset({ partition: 2 }), end);
   await admin.submit(note('added', 1));
   const resumed = await run('resume');
@@ -101,7 +101,7 @@ test('an unfinished partition keeps all of them paused, until a clean run of an 
 
 test('a killed run blocks every partition, and --force lists what it overrides', LONG, async (context) => {
   const { directory, ledger, save, restore } = await oldSite(context, 2);
-  await Promise.all(Array.from({ length: 300 }, (_, at) => ledger.accounts().open({ id: `a${at}`, asset: 'EUR/2' })));
+  await Promise.all(Array.from({ length: 3_000 }, (_, at) => ledger.accounts().open({ id: `a${at}`, asset: 'EUR/2' })));
   const source = await save('later');
   const { cluster, admin, run } = await restore();
   const child = startCommand(['reconcile', source, '--apply'], { env: { ...variablesFor(cluster), TMPDIR: directory } });
@@ -126,7 +126,7 @@ test('a run that stops with an error blocks resume, until a replay is clean', LO
   const { run } = await restore();
   assert.match((await run(...args)).err, /WOULD_DECLINE/);
   assert.match((await run('resume')).err, UNFINISHED);
-  assert.equal((await run(...args, '--exclude', '1:dependent', '--replay', '--yes')).code, 9);
+  assert.equal((await run(...args, '--exclude', '1:dependent', '--yes')).code, 9);
   assert.equal((await run('resume')).code, 0);
 });
 
@@ -164,7 +164,8 @@ test('a run clears only the cluster of its source', LONG, async (context) => {
   assert.match(resumed.err, /WARNING: no reconciliation is recorded for partition 1/);
   const second = await saveBackup(middle.cluster, join(directory, 'second'));
 
-  const { cluster, run } = await restore({}, second);
+  const { cluster, admin, run } = await restore({}, second);
+  await admin.submit(OTHER);
   await reconcile(cluster, first, '--apply');
   assert.equal((await reconcile(cluster, second, '--apply')).code, 9);
   assert.match((await run('resume')).err, UNFINISHED);
@@ -173,7 +174,8 @@ test('a run clears only the cluster of its source', LONG, async (context) => {
 test('the rollout Job stops at a refusal, instead of polling until its timeout', LONG, async (context) => {
   const { ledger, save, restore } = await oldSite(context);
   await ledger.submit(note('lost'));
-  const { cluster, run } = await restore();
+  const { cluster, admin, run } = await restore();
+  await admin.submit(OTHER);
   await reconcile(cluster, await save('later'), '--apply');
   assert.match((await run(...(await reconciledRollout(context)))).err, UNFINISHED);
 });
@@ -182,7 +184,8 @@ test("the chart's first hook records `reconciled` only once the reconciliation i
   const { ledger, save, restore } = await oldSite(context);
   await ledger.submit(note('lost'));
   const source = await save('later');
-  const { cluster, run } = await restore({ isTls: true });
+  const { cluster, admin, run } = await restore({ isTls: true });
+  await admin.submit(OTHER);
   const { api } = await fakeKubernetes(context);
   context.mock.method(KubernetesApi, 'required', async () => api);
   const request = { from: 's3://acme/old', to: [], paused: true };
@@ -197,7 +200,7 @@ test("the chart's first hook records `reconciled` only once the reconciliation i
   const { code, err } = await prepare();
   assert.match(err, /no partition was resumed: the reconciliation of partition 1 is unfinished/);
   assert.deepEqual([code, await isRecorded()], [2, false]);
-  await reconcile(cluster, source, '--apply', '--replay');
+  await reconcile(cluster, source, '--apply', '--exclude', '1:lost');
   assert.deepEqual([(await prepare()).code, await isRecorded()], [0, true]);
 });
 
@@ -242,6 +245,7 @@ test('resume waits for an unreachable archive, and sees a run that begins meanwh
   await writeFile(mount, '');
   const { cluster, admin, run } = await restore({ archive: { url: pathToFileURL(join(mount, 'archive')).href } });
   assert.match((await run('resume', '--timeout', '3s')).err, /NOT_THERE_YET.*have not established.*resume --force/s);
+  await admin.submit(OTHER);
   const waiting = resumeCluster({ ledger: admin, signal: context.signal, timeoutMs: READY_MS, note() {} });
   const refused = assert.rejects(waiting, { code: 'NOT_READY', message: /unfinished: [^;]*$/ });
   await reconcile(cluster, source, '--apply');
@@ -250,26 +254,4 @@ test('resume waits for an unreachable archive, and sees a run that begins meanwh
   await refused;
   await reconcile(cluster, source, '--apply', '--exclude', '1:lost');
   assert.equal((await run('resume')).code, 0);
-});
-
-test('nodes of 0.7.0 keep the record, and a foreign archive only warns', {
-  ...LONG,
-  skip: needs('the release history'),
-}, async (context) => {
-  const { main } = await releasedVersion('6b5cdc4');
-  const { directory, old, ledger, save, restore } = await oldSite(context);
-  await ledger.submit(note('lost'));
-  const source = await save('later');
-  const archive = { url: await saveBackup(old, pathToFileURL(join(directory, 'archive')).href) };
-  const { cluster, admin, run } = await restore({ archive, program: () => main });
-  await reconcile(cluster, source, '--apply');
-  assert.match((await run('resume')).err, UNFINISHED);
-  await admin.submit(note('lost'));
-  await reconcile(cluster, source);
-  const listed = await runProgram(main, 'reconcile', source, '--url', cluster.url);
-  assert.match(listed.text, /1 same, 0 missing/);
-  assert.doesNotMatch(listed.text, /that the source lacks/);
-  const { code, err } = await run('resume');
-  assert.equal(code, 0, err);
-  assert.match(err, /WARNING: the archive .* does not belong to this cluster/);
 });

@@ -212,7 +212,7 @@ step('a paused restore refuses new traffic, also after another installation, and
 });
 
 step('an early `reconciled` fails as `resume` does, and leaves the pause and its gateway', async () => {
-  assert.match((await shell.run(REPLAY, { exit: 1, values: { ' --replay': '' } })).out, /pay:capture/);
+  assert.match((await shell.run(REPLAY, { exit: 1, values: { ' --apply': '' } })).out, /pay:capture/);
   edit({
     restore: { ...Object(site.restore), reconciled: true },
     webhooks: { orders: { ...feeds.webhooks.orders, rewind: true } },

@@ -67,7 +67,7 @@ for (const commit of releasesFrom('6b5cdc4')) {
     const { code, out, err } = await commandInProcess(['reconcile', old, '-o', 'json'], { url: cluster.url });
     assert.equal(code, 1, out + err);
     const missing = JSON.parse(out).transactions.map(({ key, action }: Record<string, string>) => [key, action]);
-    assert.deepEqual(missing, [['lost', 'resubmit']]);
+    assert.deepEqual(missing, [['lost', 'replay']]);
   });
 
   for (const kind of ['backup', 'archive'])
