@@ -14,7 +14,12 @@ export const RECONCILE = command(
       describe: 'Data directories of stopped old nodes, backups, and the URL of the old archive',
     },
     apply: toggle('During the pause: void the keys that did not pay, and commit the missing transactions with their original keys'),
-    exclude: { ...texts('Leave out a transaction, or accept its difference, as PARTITION:KEY; repeatable'), nargs: 1 },
+    exclude: {
+      ...texts(
+        'Leave out a transaction, or accept its difference, as PARTITION:KEY; repeatable. After a recovery target, --apply needs at least one, or the value none',
+      ),
+      nargs: 1,
+    },
     yes: toggle('Confirm the plan of --apply without a prompt'),
     ...SHARED,
     ...ARCHIVE,

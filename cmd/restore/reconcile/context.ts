@@ -9,7 +9,7 @@ export interface ReconcileRequest {
   readonly sources: readonly string[];
   readonly options: ArchiveOptions;
   readonly apply: boolean;
-  /** As `PARTITION:KEY`. */
+  /** As `PARTITION:KEY`, or only `none`. */
   readonly exclude: readonly string[];
   /** The plan needs no confirmation. */
   readonly isConfirmed: boolean;

@@ -9,6 +9,8 @@ import { usageError } from '../../shared/exit.ts';
 import { parseInteger } from '../../shared/parse-integer.ts';
 import type { LoggedTransaction } from '../source/logged-changes.ts';
 
+/** The value of `--exclude` that states that no transaction must stay undone. */
+export const NO_EXCLUSIONS = 'none';
 const SUBSTITUTE_PREFIX = 'ledgerline:reconcile:';
 
 export function keyOf({ fields: { key } }: LoggedTransaction): KeyInput {
@@ -39,7 +41,10 @@ export function isResume({ kind, fields: { key } }: LoggedTransaction): boolean 
 /** The `keyText` of the excluded transactions of each partition, in order. Throws a usage error. */
 export function parseExclusions(values: readonly string[], partitions: number): ReadonlySet<string>[] {
   const keys = Array.from({ length: partitions }, () => new Set<string>());
-  for (const value of values) {
+  const named = values.filter((value) => value !== NO_EXCLUSIONS);
+  if (named.length > 0 && named.length < values.length)
+    throw usageError(`--exclude ${NO_EXCLUSIONS} contradicts --exclude '${named[0]}'`, 'omit one of them');
+  for (const value of named) {
     const [, partition, key] = /^(\d+):(.+)$/s.exec(value) ?? [];
     if (partition === undefined || key === undefined)
       throw usageError(`--exclude '${value}' is not PARTITION:KEY`, 'copy it from the list, e.g. --exclude 1:payout-17');

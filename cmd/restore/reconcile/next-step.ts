@@ -88,17 +88,17 @@ function repairStepOf(summaries: readonly Summary[], { cluster, hasTarget }: Sou
     };
   }
   const isUnchecked = hasTarget && summaries.every(({ partition }) => partition.excluded.size === 0);
-  const exclude = 'with --exclude PARTITION:KEY for each transaction that must stay undone';
+  const exclude = 'with --exclude PARTITION:KEY for each transaction that must stay undone, or with --exclude none';
   // Without a recorded run, the run for the latest cluster would not expect what the services resubmit for this one.
   const isUnrecorded = summaries.some(
     ({ partition: { isParent, record }, firstOpen }) => !isParent && firstOpen !== undefined && !record.hasOwnRun(cluster),
   );
   if (
     isUnrecorded ||
+    (isUnchecked && summaries.some(({ partition }) => !partition.record.hasOwnRun(cluster))) ||
     summaries.some(({ hasVoids, firstOpen }) => hasVoids || (firstOpen !== undefined && firstOpen.verdict.action !== 'resubmit'))
   )
     return { step: 'apply', text: `run this command with --apply${isUnchecked ? `, and ${exclude}` : ''}` };
   const through = summaries.map(({ partition, resubmitThrough }) => `--through ${partition.old.partition}:${resubmitThrough}`).join(' ');
-  const first = isUnchecked ? `nothing is excluded, so first run this command with --apply, and ${exclude}. If there is none, ` : '';
-  return { step: 'resubmit', text: `${first}let the services resubmit with ${through} and then run this command with --apply` };
+  return { step: 'resubmit', text: `let the services resubmit with ${through} and then run this command with --apply` };
 }

@@ -6,7 +6,7 @@ import { Comparison } from './comparison.ts';
 import type { ReconcileContext } from './context.ts';
 import { isObstacle } from './finding.ts';
 import { transactionText } from './finding-text.ts';
-import { keyText } from './keys.ts';
+import { keyText, NO_EXCLUSIONS } from './keys.ts';
 import type { Partition } from './partition.ts';
 import type { Source } from './sources.ts';
 
@@ -20,6 +20,8 @@ export interface Plan {
   readonly lastVoid: number;
   /** The same for the last transaction to replay, or generated key to void. */
   readonly lastReplay: number;
+  /** Describes the first transaction to replay. */
+  readonly firstReplay: string | undefined;
   /** Whether one of those transactions could undo a newer one. */
   readonly isOverwriting: boolean;
   /** `--exclude` names a transaction of the source. */
@@ -44,6 +46,7 @@ async function planOf(partition: Partition, client: ReconcileContext): Promise<P
   const comparison = new Comparison(partition);
   const unseen = new Set(partition.excluded);
   let [lastVoid, lastReplay, isOverwriting, isStopped] = [0, 0, false, false];
+  let firstReplay: string | undefined;
   for await (const findings of comparison.findings(client, 'planning')) {
     for (const finding of findings) {
       const { transaction, verdict } = finding;
@@ -51,6 +54,7 @@ async function planOf(partition: Partition, client: ReconcileContext): Promise<P
       isStopped ||= isObstacle(finding);
       if (verdict.action === 'void' && !verdict.isInOrder) lastVoid = transaction.offset;
       else if (verdict.action === 'void' || verdict.action === 'replay') lastReplay = isStopped ? lastReplay : transaction.offset;
+      if (verdict.action === 'replay' && !isStopped) firstReplay ??= transactionText(partition.old.partition, transaction);
       isOverwriting ||= finding.overwrites !== undefined && !isStopped;
     }
   }
@@ -60,12 +64,22 @@ async function planOf(partition: Partition, client: ReconcileContext): Promise<P
     const hasExclusions = unseen.size < partition.excluded.size;
     const compared = { matched: comparison.matched, accepted: new Set<number>(), hasExclusions: true, balances: new BalanceDifferences() };
     const repeatedBy = lastReplay > 0 ? (await additionsOf(partition, compared)).unexpected.first[0]?.key : undefined;
-    return { partition, lastVoid, lastReplay, isOverwriting, hasExclusions, repeatedBy };
+    return { partition, lastVoid, lastReplay, firstReplay, isOverwriting, hasExclusions, repeatedBy };
   }
   const { old, fork } = partition;
   throw usageError(
     `--exclude ${old.partition}:${key}: the source has no such key in partition ${old.partition} after offset ${fork}`,
     'nothing was changed; copy PARTITION:KEY from the list. To void another key, use ledgerline resolve with --reconcile',
+  );
+}
+
+/** Throws a usage error if the plans would put back everything that a recovery target has undone. */
+export function checkHasExclusions(plans: readonly Plan[]): void {
+  const undone = plans.flatMap(({ firstReplay }) => firstReplay ?? []);
+  if (undone.length === 0 || plans.some(({ hasExclusions }) => hasExclusions)) return;
+  throw usageError(
+    `--apply would repeat what the recovery target has undone, starting with ${undone.join(', and with ')}`,
+    `nothing was changed; add --exclude PARTITION:KEY for each transaction that must stay undone, or --exclude ${NO_EXCLUSIONS} to replay all`,
   );
 }
 

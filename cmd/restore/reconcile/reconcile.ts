@@ -10,10 +10,10 @@ import { withTemporaryDirectory } from '../../shared/temporary-directory.ts';
 import { ReconciliationRecord } from '../reconciliation-record.ts';
 import { applyPlan } from './apply.ts';
 import type { ReconcileContext, ReconcileRequest } from './context.ts';
-import { parseExclusions } from './keys.ts';
+import { NO_EXCLUSIONS, parseExclusions } from './keys.ts';
 import { exitCodeOf, nextStepOf } from './next-step.ts';
 import type { Partition } from './partition.ts';
-import { confirm, plansOf } from './plan.ts';
+import { checkHasExclusions, confirm, plansOf } from './plan.ts';
 import { Recorder } from './recorder.ts';
 import { type Applied, checkCanReplay } from './replay.ts';
 import { notPausedError, RestoredLog } from './restored-log.ts';
@@ -69,6 +69,7 @@ async function run(
   await using recorder = new Recorder(source, partitions, client);
   const applied: Applied[] = [];
   if (request.apply) {
+    if (source.hasTarget && !request.exclude.includes(NO_EXCLUSIONS)) checkHasExclusions(plans);
     if (!request.isConfirmed) await confirm(plans, source, client);
     await recorder.begin(partitions);
     for (const plan of plans) applied.push(await applyPlan(plan, await recorder.admin(), client));

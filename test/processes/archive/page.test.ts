@@ -75,7 +75,7 @@ test('the documented commands save, verify and restore an archive and a backup',
     values: { '/backup/left': backup.DIR, 'node.yaml': restored.configFile('n1') },
   });
   await restoredShell.run(steps.next('sudo systemctl start'), { on: 'n1' });
-  const replay = await restoredShell.repeat(`${steps.next('ledgerline reconcile')} --yes`, { values: data });
+  const replay = await restoredShell.repeat(`${steps.next('ledgerline reconcile')} --yes --exclude none`, { values: data });
   assert.match(replay.out, /next step: run ledgerline resume/);
   await restoredShell.run(steps.next('ledgerline resume'));
   assert.match((await restoredShell.run('ledgerline tail --from 1')).out, new RegExp(bad.key));

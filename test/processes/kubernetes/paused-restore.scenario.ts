@@ -217,8 +217,8 @@ test('a paused restore pays every order once', async (context) => {
   });
 
   await step('one command replays the lost payments from the old claims', async () => {
-    // After a recovery target, the plan needs confirmation.
-    assert.match(await ns.shell([`${replay} --yes`]), /\b2 replayed.*run ledgerline resume/s);
+    // After a recovery target, the plan needs its exclusions and confirmation.
+    assert.match(await ns.shell([`${replay} --yes --exclude none`]), /\b2 replayed.*run ledgerline resume/s);
     assert.equal((await order('ledger2-reconcile', 'order:attempt-2')).duplicate, true);
     await eventually('the mirror has the order again', () => isMirrored('order:attempt-2'));
   });

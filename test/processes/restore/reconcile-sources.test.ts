@@ -114,7 +114,7 @@ for (const fixture of ['cluster-format-2/backup', 'cluster-format-3/backup', 're
     const { partitions, limits } = (await openBackup(source)).manifest;
     const to = partitions.map(({ partition, base }) => `${partition}:${base.nextOffset - 1}`);
     const { cluster } = await restorePaused(context, source, { to, limits, partitions: partitions.length });
-    const { transactions, next } = await reconcile(cluster, source, '--apply', '--yes');
+    const { transactions, next } = await reconcile(cluster, source, '--apply', '--yes', '--exclude', 'none');
     assert.equal(
       transactions.length,
       partitions.reduce((sum, { base, last }) => sum + last.nextOffset - base.nextOffset, 0),

@@ -5,7 +5,7 @@ import type { Accounts, Ledgerline, SubmitReceipt } from '@ledgerline/client';
 import { isResumeKey } from '@ledgerline/client/internal';
 import { Random } from '../../../cmd/shared/random.ts';
 import type { DevCluster } from '../../../cmd/testkit/dev-cluster.ts';
-import { asset, buy, expiryOf, fund, resultsOf, startSite, sweep } from '../../support/lost-site.ts';
+import { asset, buy, excluding, expiryOf, fund, resultsOf, startSite, sweep } from '../../support/lost-site.ts';
 import { commandInProcess, exitOf, startCommand, temporaryDirectory, variablesFor } from '../../support/processes.ts';
 import { booksOf, connectTo, reconcile } from '../../support/reconciliation.ts';
 
@@ -169,6 +169,27 @@ test('after a recovery target, the plan needs confirmation, and an excluded mist
   assert.equal((await close().commit()).duplicate, true);
 });
 
+test('after a recovery target, even --yes replays nothing until the exclusions are stated', LONG, async (context) => {
+  const site = await startSite(context, { partitions: 2 });
+  await assert.rejects(site.accounts.transfer(buy('declined', 'ann', 1n)));
+  await site.accounts.transfer(fund('payout', 'ann', 990n));
+  await site.ledger.accounts({ partition: 2 }).transfer(fund('order', 'bob', 5n));
+  await site.save();
+  const { source } = await site.lose('1:1', '2:1');
+  await site.ledger.submit({ type: 'note', key: 'added', data: '', partition: 2 });
+  assert.match((await reconcile(site.cluster, source)).next.text, /--apply, and with --exclude PARTITION:KEY .* or with --exclude none/);
+  const apply = (...names: string[]) => site.run('reconcile', source, '--apply', '--yes', ...excluding(...names));
+  // The second exclusion accepts a write of the pause, and leaves nothing undone.
+  for (const { code, err } of [await apply(), await apply('2:added')]) {
+    assert.match(err, /starting with 1:payout {2}offset 3: 990 from 'bank' to 'ann', and with 2:order .*--exclude none/s);
+    assert.equal(code, 2);
+  }
+  assert.match((await apply('none', '1:payout')).err, /--exclude none contradicts --exclude '1:payout'/);
+  assert.equal(await site.ledger.committedOffset({ partition: 1 }), 1);
+  assert.deepEqual([(await apply('none')).code, await site.balanceOf('ann')], [0, 990n]);
+  assert.equal((await apply()).code, 0, 'nothing is left to replay');
+});
+
 test('generated keys and expiries are reconciled across two restores', LONG, async (context) => {
   const site = await startSite(context);
   const record = () => site.ledger.submit({ type: 'visit', data: 'same' });
@@ -185,7 +206,7 @@ test('generated keys and expiries are reconciled across two restores', LONG, asy
   const first = (await site.lose('1')).source;
   await site.save();
   await record();
-  assert.equal((await site.replay(partial, '--yes')).partitions[0]?.applied?.replayed, 5);
+  assert.equal((await site.replay(partial, '--yes', '--exclude', 'none')).partitions[0]?.applied?.replayed, 5);
   await site.run('resume');
   await site.accounts.revoke({ key: 'newer', name: 'x' });
 
@@ -193,7 +214,7 @@ test('generated keys and expiries are reconciled across two restores', LONG, asy
   assert.equal((await site.replay(second)).code, 0);
   const results = resultsOf(await reconcile(site.cluster, first));
   assert.deepEqual([results.length, results.filter((result) => !result.endsWith('same'))], [8, ['grant replay']]);
-  assert.match((await site.run('reconcile', first, '--apply')).err, /has a newer change of grant 'x'.*not confirmed/s);
+  assert.match((await site.run('reconcile', first, '--apply', '--exclude', 'none')).err, /has a newer change of grant 'x'.*not confirmed/s);
   const { code, next } = await site.replay(first, '--exclude', '1:grant', '--yes');
   assert.deepEqual([code, next.step], [0, 'resume']);
   assert.match((await site.run('reconcile', first, second)).err, /WRONG_CLUSTER.*one cluster at a time/s);

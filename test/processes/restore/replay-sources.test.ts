@@ -15,7 +15,7 @@ import { releasedVersion } from '../../support/released.ts';
 const LONG = { timeout: 300_000 };
 const RELEASED = { ...LONG, skip: needs('the release history') };
 
-test('the disk of a deposed leader is replayed only to its last proven offset, even with --yes', LONG, async (context) => {
+test('the disk of a deposed leader replays only changes beyond its last proven offset, even with --yes', LONG, async (context) => {
   const old = await startCluster(context);
   const ledger = await connectTo(context, old);
   const pay = (key: string) => ({ type: 'pay', key, data: '100' });
@@ -27,7 +27,11 @@ test('the disk of a deposed leader is replayed only to its last proven offset, e
   const leader = (await ready(old, { everyNode: true })).partitions[0]?.leader ?? '';
   const others = old.ids().filter((id) => id !== leader);
   for (const id of others) old.pause(id);
-  await assert.rejects(ledger.submit(pay('attempt-1'), { deadlineMs: 2_000 }));
+  const options = { deadlineMs: 2_000 };
+  await Promise.all([
+    assert.rejects(ledger.accounts().revoke({ key: 'revoke', name: 'x' }, options)),
+    assert.rejects(ledger.submit(pay('attempt-1'), options)),
+  ]);
   await old.stop('SIGKILL');
   for (const id of others) old.startNode(id);
   await (await connectTo(context, old)).submit({ ...pay('attempt-2'), replaces: ['attempt-1'] });
@@ -36,7 +40,7 @@ test('the disk of a deposed leader is replayed only to its last proven offset, e
   const { cluster } = await restorePaused(context, early);
   const replay = (...ids: string[]) => reconcile(cluster, proof, ...ids.map((id) => old.dataDirectory(id)), '--apply', '--yes');
   const partial = await replay(leader);
-  assert.deepEqual([partial.code, ...resultsOf(partial)], [1, 'proven same', 'attempt-1 resubmit']);
+  assert.deepEqual([partial.code, ...resultsOf(partial)], [1, 'proven same', 'revoke same', 'attempt-1 resubmit']);
   const complete = await replay(...others);
   assert.deepEqual([complete.code, ...resultsOf(complete)], [0, 'proven same', 'attempt-1 same', 'attempt-2 same']);
 });
@@ -78,7 +82,7 @@ test('the log of a release without accounts is replayed in cluster format 1', RE
   const source = old.dataDirectory('n1');
   const backup = await saveBackup(old, join(await temporaryDirectory(context), 'backup'), '--from-data', source);
   const { cluster } = await restorePaused(context, backup, { to: ['1'] });
-  assert.equal((await reconcile(cluster, source, '--apply', '--yes')).code, 0);
+  assert.equal((await reconcile(cluster, source, '--apply', '--yes', '--exclude', 'none')).code, 0);
   const ledger = await connectTo(context, cluster);
   const { value, receipt } = await append(ledger, 'b');
   const list = (
@@ -98,7 +102,7 @@ for (const format of [2, 3, 4]) {
     const options = { limits, partitions: partitions.length };
     const to = partitions.map(({ partition, base }) => `${partition}:${base.nextOffset - 1}`);
     const { cluster } = await restorePaused(context, source, { ...options, to });
-    const report = await reconcile(cluster, source, '--apply', '--yes');
+    const report = await reconcile(cluster, source, '--apply', '--yes', '--exclude', 'none');
     assert.deepEqual([report.code, report.next.step], [9, 'records']);
     assert.notEqual(report.partitions[0]?.applied?.replayed, 0);
     const [replayed, restored] = [

@@ -197,11 +197,11 @@ test('after two restores, the next steps lead through the latest source and then
   await dated();
 
   assert.equal(endOf(await reconcile(site.cluster, first)), '1 later-source');
-  assert.match((await site.run('reconcile', first, '--apply')).err, /could replay what cluster \w+ has excluded/);
+  assert.match((await site.run('reconcile', first, '--apply', '--exclude', 'none')).err, /could replay what cluster \w+ has excluded/);
   const latest = await site.replay(second);
   assert.equal(endOf(latest), '0 resume');
   assert.match(latest.next.text, /^if the loss of cluster \w+ was not fully reconciled, run this command with its sources/);
-  assert.equal(endOf(await site.replay(first, '--yes')), '1 exclude');
+  assert.equal(endOf(await site.replay(first, '--yes', '--exclude', 'none')), '1 exclude');
   const earlier = await site.replay(first, '--exclude', '1:bad', '--yes');
   assert.equal(endOf(earlier), '0 resume');
   assert.equal(earlier.transactions.filter(({ warning }) => /counts as its resubmission/.test(warning ?? '')).length, 1);

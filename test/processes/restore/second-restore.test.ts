@@ -8,7 +8,7 @@ import { commandsOf, temporaryDirectory, until } from '../../support/processes.t
 import { connectTo, reconcile, restorePaused, saveBackup } from '../../support/reconciliation.ts';
 
 const LONG = { timeout: 600_000 };
-const APPLY = ['--apply', '--yes'];
+const APPLY = ['--apply', '--yes', '--exclude', 'none'];
 const UNFINISHED = /NOT_READY: .*partition 1 is unfinished: it needs a clean run with a source of cluster \w+ that reaches offset 3/;
 
 /** The second cluster is paused, and lacks a deposit and a freeze of the first. */
