@@ -41,7 +41,7 @@ export function parseImport(args: ImportArguments): ImportPlan {
 
 /** Parses the flags that describe the file's format. */
 export function parseFormatOptions(args: ImportArguments): FormatOptions {
-  const { format, encoding, delimiter, headerLine, skipBad, lockField, deltasField } = args;
+  const { format, encoding, delimiter, headerLine, lockField, deltasField } = args;
   return {
     format: format === undefined ? undefined : oneOf(format, IMPORT_FORMATS, '--format'),
     encoding: encoding === undefined ? undefined : parseEncoding(encoding),
@@ -51,7 +51,6 @@ export function parseFormatOptions(args: ImportArguments): FormatOptions {
     keepSummaries: args.summaryRows !== undefined && oneOf(args.summaryRows, SUMMARY_ROWS, '--summary-rows') === 'keep',
     keyFields: args.keyField,
     otherFields: deltasField === undefined ? lockField : [...lockField, deltasField],
-    skipBad,
   };
 }
 

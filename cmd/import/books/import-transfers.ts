@@ -6,7 +6,7 @@ import { CommandError, EXIT } from '../../shared/exit.ts';
 import type { ImportClient } from '../records/import-client.ts';
 import { isScoped } from './grant-probe.ts';
 import { openAccounts, probeAccounts } from './import-accounts.ts';
-import { checkFirstUses, missingAccounts } from './missing-accounts.ts';
+import { checkFirstUses, missingAccounts, withNeededOverdrafts } from './missing-accounts.ts';
 import { surveyPostings } from './posting-groups.ts';
 import { postedTransfers } from './posting-rows.ts';
 import { PredictedDeclines } from './predicted-declines.ts';
@@ -27,11 +27,12 @@ export async function checkTransfers(file: RowFile, settings: RowSettings, clien
   const reversed = new ReversedRows();
   const groups = settings.kind === 'postings' ? await surveyPostings(file) : undefined;
   const pass = groups === undefined ? transfersOf : (view: RowFile) => postedTransfers(view, groups);
-  const missing = settings.opensAccounts ? await missingAccounts(file) : [];
+  const unopened = settings.opensAccounts ? await missingAccounts(file) : [];
   const options = { client, type: settings.type, force: settings.force };
   const predicted = new PredictedDeclines(file, options);
   const check = await checkRows({ ...file, records: () => reversed.survey(file) }, (view) => predicted.check(pass(view)), client);
   await reversed.findOriginals(file);
+  const missing = await withNeededOverdrafts(unopened, reversed.ordered(checkedRows(file, pass)));
   if (settings.isDryRun && reversed.hasReversals)
     client.note('a reversal may be withheld: it is not sent if its original is skipped or declined, which a dry run does not predict');
   if (await isScoped(file, client)) {
@@ -43,7 +44,11 @@ export async function checkTransfers(file: RowFile, settings: RowSettings, clien
   const declinedRefunds =
     settings.isDryRun && reversed.hasReversals ? await previewRefunds(checkedRows(file, pass), { file, reversed, predicted, client }) : 0;
   const assets = [...new Set(missing.map(({ account }) => account.asset))].join(', ');
-  if (missing.length > 0) client.note(`${settings.isDryRun ? 'would open' : 'opening'} ${missing.length} accounts in ${assets}`);
+  const overdrawn = missing.filter(({ account }) => account.min === null).length;
+  if (missing.length > 0)
+    client.note(
+      `${settings.isDryRun ? 'would open' : 'opening'} ${missing.length} accounts in ${assets}, ${overdrawn} without a lower limit`,
+    );
   const send: CheckedFile['send'] = async (onTotals) => {
     return await withTotals(file, { client, check, onTotals }, async (view, totals) => {
       await openAccounts(missing, file, { client, totals: { ...noTotals(), declined: totals.declined }, type: undefined });

@@ -62,8 +62,29 @@ export async function missingAccounts(file: RowFile): Promise<AccountRow[]> {
     if (Buffer.byteLength(asset) > ASSET_BYTES_MAX) throw refuse(`the asset '${asset}' is longer than ${ASSET_BYTES_MAX} bytes`);
     chosen.set(commodity, asset);
     assets.assume(id, asset);
-    return [{ kind: 'row' as const, line, account: { id, asset, min: null, max: null }, tags: undefined }];
+    return [{ kind: 'row' as const, line, account: { id, asset, min: 0n, max: null }, tags: undefined }];
   });
+}
+
+/** Removes the lower limit of each account that some leg of the file takes below zero. */
+export async function withNeededOverdrafts(
+  missing: readonly AccountRow[],
+  transfers: AsyncIterable<readonly FileTransfer[]>,
+): Promise<readonly AccountRow[]> {
+  if (missing.length === 0) return missing;
+  /** An account leaves the map when it is overdrawn. */
+  const balances = new Map(missing.map(({ account }) => [account.id, 0n]));
+  const add = (id: string, amount: bigint): void => {
+    const balance = balances.get(id);
+    if (balance !== undefined && balance + amount >= 0n) balances.set(id, balance + amount);
+    else balances.delete(id);
+  };
+  for await (const items of transfers)
+    for (const { from, to, amount } of items.flatMap(({ legs }) => legs)) {
+      add(from, -amount);
+      add(to, amount);
+    }
+  return missing.map((row) => (balances.has(row.account.id) ? row : { ...row, account: { ...row.account, min: null } }));
 }
 
 /** Throws if the id of the first transaction of a missing account is committed. An account cannot be deleted. */

@@ -92,26 +92,21 @@ function postingsOf({ key, line, runs }: PostingGroup, { file, reader }: Reading
   const numbered = records.filter(hasLegNumber).length;
   if (numbered > 0 && records.some((record) => isExportedRow(record) && !hasLegNumber(record)))
     return { kind: 'bad', line, reason: `the rows of '${key}' are from two exports, of which only one has 'leg' (import them separately)` };
-  if (numbered > 0 && copies > 1 && file.equalRows !== 'once')
-    return { kind: 'bad', line, reason: `${occurs}, as in overlapping exports (pass --equal-rows once to ignore the copies)` };
+  if (copies > 1 && file.equalRows === undefined) {
+    const choice = numbered > 0 ? '' : ', or count to post them as equal legs';
+    return { kind: 'bad', line, reason: `${occurs}, as in overlapping exports (pass --equal-rows once to ignore the copies${choice})` };
+  }
   const postings: Posting[] = [];
   for (const record of file.equalRows === 'once' ? once : records) {
     const posting = orBadLine(record, () => postingOf(record, reader, file));
     if ('kind' in posting) return posting;
     postings.push(posting);
   }
-  const warning = copies > 1 && numbered === 0 ? copiesWarning(occurs, records, file) : undefined;
+  const mayBeLegs = copies > 1 && numbered === 0 && records.every(isExportedRow);
+  const warning = mayBeLegs
+    ? `${occurs}: they may be equal legs, and only one is posted (import each export separately, with --equal-rows count)`
+    : undefined;
   return { key, line, warning, postings: file.origin === 'hledger' ? withQuotientsAdded(postings) : postings };
-}
-
-function copiesWarning(occurs: string, records: readonly ImportRecord[], { equalRows }: RowFile): string | undefined {
-  if (!records.every(isExportedRow))
-    return equalRows === 'once'
-      ? undefined
-      : `${occurs}, and are all posted (pass --equal-rows once to ignore the copies, or count to confirm them)`;
-  return equalRows === 'once'
-    ? `${occurs}: they may be equal legs, and only one is posted (import each export separately, without --equal-rows)`
-    : `${occurs}, and are posted as equal legs, which is correct unless the file joins overlapping exports`;
 }
 
 /** If the records are several copies of the same rows, in any order, returns one copy. Otherwise returns all. */

@@ -52,6 +52,12 @@ export class RefundPlanner {
       const found = await this.#read(key);
       if (found !== undefined) originals.set(id, { ...found, key });
     }
+    // As a plain transfer, the row would leave its original refundable.
+    const absent = row.originalIds?.find((id) => !originals.has(id));
+    if (absent !== undefined && (await isUnused(row.key, this.#file, this.#client))) {
+      const text = `it is not sent, because its original '${absent}' cannot be found or read. Import that first, or remove the row's link to post a plain transfer`;
+      return { requests: [], withheld: { reason: 'UNKNOWN_TRANSFER', text } };
+    }
     const plan = (row.links && planExported(row, row.links, originals)) ?? (await this.#planNamed(row, [...originals.values()]));
     const [operations] = plan.requests;
     const reason = operations === undefined ? (row.links?.needsLinks ? 'UNKNOWN_TRANSFER' : undefined) : excessOf(operations, row);
@@ -90,7 +96,6 @@ export class RefundPlanner {
 
   /** A used id may belong to a refund whose original has been compacted since. A wrong guess cannot move money. */
   async #planUnread(row: FileTransfer): Promise<RefundPlan> {
-    if (await isUnused(row.key, this.#file, this.#client)) return { requests: [], unlinked: UNREADABLE };
     const originals = this.originalKeys(row).map(
       ([, key]): Original => ({
         key,

@@ -7,13 +7,14 @@ import { Assets } from '../../shared/assets.ts';
 import { usageError } from '../../shared/exit.ts';
 import type { DateOptions } from '../../shared/written-dates.ts';
 import { type Field, positionsOf } from '../formats/field-path.ts';
-import type { FileFormat, FormatOptions } from '../formats/import-format.ts';
-import { type ImportLine, importRecords } from '../formats/import-records.ts';
+import type { FormatOptions } from '../formats/import-format.ts';
+import { type FileFormat, type ImportLine, importRecords } from '../formats/import-records.ts';
 import type { ImportInput } from '../formats/import-source.ts';
 import { checkImport, withProgress } from '../records/import.ts';
 import type { ImportClient, ImportReporter } from '../records/import-client.ts';
 import { columnField, type ImportPlan, parseName } from '../records/import-plan.ts';
 import type { RowCounts } from '../records/import-survey.ts';
+import { MisreadRecords } from '../records/misread-records.ts';
 import { Currencies } from './currencies.ts';
 import type { DecimalSeparator } from './written-amounts.ts';
 
@@ -135,11 +136,14 @@ export async function prepareRowFile(
     ...[...headers].flatMap(([name, text]) => (text === '' ? [] : [[`--column ${name}`, field(text)] as const])),
     ...[...tagColumns].map(([name, tag]) => [`--tag ${name}`, tag] as const),
   ]);
-  const recordsIn = (input: Pick<ImportInput, 'read'>) => () => {
-    const records = importRecords(input.read(), fileFormat);
-    return origin === 'export' ? unescaped(records) : records;
-  };
   return (client) => {
+    const misread = new MisreadRecords({ ...plan, ...values, name: source.name, encoding: fileFormat.encoding, counts, keyFields, client });
+    const recordsIn = (input: Pick<ImportInput, 'read'>) => () => {
+      const read = importRecords(input.read(), fileFormat);
+      const records = origin === 'export' ? unescaped(read) : read;
+      // The id of an account is not an idempotency key.
+      return kind === 'accounts' ? records : misread.without(records);
+    };
     const accounts = client.ledger.accounts({ partition: plan.partition });
     const file: RowFile = {
       ...{ ...plan, ...values, name: source.name, origin, counts, keyFields, columns, tagColumns, fieldsByFlag, accounts },

@@ -195,10 +195,10 @@ export class TransferSender {
     return original && (await this.#withhold(row, `line ${original.line}, which this import has not paid (${advice})`));
   }
 
-  /** Looks up the originals that the file lacks. One that is nowhere may predate the imported history. */
+  /** Looks up the originals that the file lacks. The planner of refunds withholds a row whose original is nowhere. */
   async #absentOriginalCause(row: FileTransfer): Promise<PredictedDecline | undefined> {
-    const { ledger, signal, note } = this.#options.client;
-    const { name, keyPrefix, accounts } = this.#file;
+    const { ledger, signal } = this.#options.client;
+    const { keyPrefix, accounts } = this.#file;
     const { unreadableLine } = this.#reversed;
     for (const id of this.#reversed.absentOriginalsOf(row)) {
       const options = { partition: accounts.partition, signal, linearizable: true };
@@ -206,7 +206,6 @@ export class TransferSender {
       if (found?.kind === 'committed') continue;
       if (found?.kind === 'void') return this.#withhold(row, `'${id}', which was declined or voided`);
       if (unreadableLine !== undefined) return this.#withhold(row, `'${id}', which may be the skipped line ${unreadableLine}`);
-      note(`warning: ${name}: line ${row.line}: it reverses '${id}', which is in neither the file nor the ledger`);
     }
     return undefined;
   }

@@ -1,23 +1,16 @@
-// Determines a file's encoding, format, separator and header before anything is sent. Explicit flags take precedence,
+// Determines a file's format, separator and header before anything is sent. Explicit flags take precedence,
 // and the rest is detected. If something is ambiguous, the import fails with a message that names the flag to use.
 
 import { isJson } from '../../../rpc/formats/transaction-json.ts';
 import { usageError } from '../../shared/exit.ts';
-import { decoded, detectEncoding, type TextEncoding, UTF_8 } from '../../shared/text-encoding.ts';
-import { type CsvLayout, findLayout } from './csv-layout.ts';
+import { decoded, lineEnds, type TextEncoding, UTF_8 } from '../../shared/text-encoding.ts';
+import { findLayout } from './csv-layout.ts';
 import { encodingNamed } from './encoding-names.ts';
+import { type FileFormat, paddingOf } from './import-records.ts';
 import { findRecordsPath, TOP_LEVEL } from './records-path.ts';
 
 export const IMPORT_FORMATS = ['ndjson', 'json', 'csv'] as const;
 export type ImportFormat = (typeof IMPORT_FORMATS)[number];
-
-export type FileFormat = {
-  readonly encoding: TextEncoding;
-} /** `records`: the path of the list that holds the records, unless they are at the top level. */ & (
-  | { readonly format: 'ndjson' | 'json'; readonly records?: string | undefined }
-  /** `keyFields`: for the detection of summary rows. Without it, every row is a record. */
-  | { readonly format: 'csv'; readonly layout: CsvLayout; readonly keyFields?: readonly string[] | undefined }
-);
 
 /** The format options that the user specified. */
 export interface FormatOptions {
@@ -31,8 +24,6 @@ export interface FormatOptions {
   readonly otherFields: readonly string[];
   /** The next step if a CSV file lacks one of `otherFields`. Default: to correct the flag that names it. */
   readonly columnHint?: string | undefined;
-  /** If the encoding cannot be detected, read the file as UTF-8 and skip the invalid lines. */
-  readonly skipBad: boolean;
 }
 
 /** The number of leading characters from which the separator and header are detected. */
@@ -73,9 +64,10 @@ interface Bytes {
   read(): AsyncIterable<Uint8Array>;
 }
 
-/** Determines how to read the file. Makes up to two full passes over it. */
+/** Determines how to read the file. Makes up to three passes over it. */
 export async function detectFormat(file: Bytes, options: FormatOptions): Promise<FileFormat> {
-  const encoding = options.encoding ?? (await encodingOf(file, options));
+  if (options.encoding === undefined) await checkUtf8(file);
+  const encoding = options.encoding ?? UTF_8;
   const { text, isWhole } = await headOf(decoded(file.read(), encoding));
   const format = options.format ?? formatOf(text, file.name);
   const { keyFields, otherFields, columnHint, delimiter: separator, headerLine } = options;
@@ -88,16 +80,32 @@ export async function detectFormat(file: Bytes, options: FormatOptions): Promise
   }
   if (options.records !== undefined) throw usageError(`${file.name}: --records selects a list in JSON, and this is CSV`, 'omit the flag');
   const layout = findLayout(text, { file: file.name, isWhole, keyFields, otherFields, columnHint, separator, headerLine });
-  return { encoding, format, layout, keyFields: options.keepSummaries ? undefined : keyFields };
+  const csv = { encoding, format, layout, keyFields };
+  return { ...csv, keyFields: options.keepSummaries ? undefined : keyFields, padding: await paddingOf(file.read(), csv) };
 }
 
-async function encodingOf(file: Bytes, { skipBad }: FormatOptions): Promise<TextEncoding> {
-  const found = await detectEncoding(() => file.read());
-  if (!('word' in found)) return found;
-  if (skipBad) return UTF_8;
+/** No encoding is guessed, because a wrong guess changes keys. A zero byte is valid UTF-8, but not in a text file. */
+async function checkUtf8(file: Bytes): Promise<void> {
+  const decoder = new TextDecoder('utf-8', { fatal: true });
+  const isText = (chunk?: Uint8Array): boolean => {
+    try {
+      return !decoder.decode(chunk, { stream: chunk !== undefined }).includes('\0');
+    } catch {
+      return false;
+    }
+  };
+  let isValid = true;
+  for await (const chunk of file.read()) isValid &&= isText(chunk);
+  if (isValid && isText()) return;
+  let line = 1;
+  for await (const text of decoded(file.read(), UTF_8)) {
+    const at = text.search(/[\0\ufffd]/);
+    line += lineEnds(at === -1 ? text : text.slice(0, at));
+    if (at !== -1) break;
+  }
   throw usageError(
-    `${file.name}: line ${found.line} is not UTF-8, and '${found.word}' is implausible in Windows-1252`,
-    'name the encoding: --encoding windows-1252, windows-1250 (Central Europe), windows-1254 (Turkish), macintosh or cp850 (MS-DOS), for example',
+    `${file.name}: line ${line} is not UTF-8`,
+    "name the file's encoding: --encoding windows-1252 (Western Europe and the Americas), windows-1250 (Central Europe), windows-1251 (Cyrillic), windows-1254 (Turkish), shift_jis, gbk, macintosh or utf-16 (Excel's Unicode text), for example",
   );
 }
 

@@ -2,17 +2,34 @@
 // keyed by column. Malformed input is yielded as bad lines.
 import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
 import { withoutWhiteSpace } from '../../../rpc/formats/transaction-json.ts';
-import { decoded, UTF_8 } from '../../shared/text-encoding.ts';
+import { decoded, type TextEncoding, UTF_8 } from '../../shared/text-encoding.ts';
 import { type Column, type CsvLayout, isBlank } from './csv-layout.ts';
 import { BrokenRowError, type CsvRow, CsvRows } from './csv-rows.ts';
 import { positionsOf } from './field-path.ts';
-import type { FileFormat } from './import-format.ts';
 import { EVERY_ELEMENT, JsonLists, type JsonPart, partsOf } from './json-lists.ts';
 import { type JsonText, JsonTexts } from './json-texts.ts';
 import { hasDate, summaryOf } from './summary-rows.ts';
 
 /** Maximum line length. No cluster accepts a larger transaction. */
 const LINE_BYTES_MAX = 4 * 1024 * 1024;
+
+/** The two halves of an amount that an unquoted comma has split, such as `12,500` or `1.234,50`. */
+const SPLIT_AMOUNT = /(?:^|,)[^\d,]{0,4}\d+(?:\.\d{3})*,\d{1,3}(?:\.\d+)?[^\d,]{0,4}(?=,)/;
+
+interface CsvFormat {
+  readonly format: 'csv';
+  readonly encoding: TextEncoding;
+  readonly layout: CsvLayout;
+  /** For the detection of summary rows. Without it, every row is a record. */
+  readonly keyFields: readonly string[] | undefined;
+  /** The number of empty cells that every row has after the last column. */
+  readonly padding: number;
+}
+
+export type FileFormat =
+  | CsvFormat
+  /** `records`: the path of the list that holds the records, unless they are at the top level. */
+  | { readonly format: 'ndjson' | 'json'; readonly encoding: TextEncoding; readonly records?: string | undefined };
 
 export interface ImportRecord {
   readonly kind: 'record';
@@ -23,6 +40,8 @@ export interface ImportRecord {
   readonly value: unknown;
   /** The data to commit. For JSON it is the original text, so that no digit of an amount changes. */
   readonly data: string;
+  /** The cells of a CSV row that has empty ones after the last column, and their number. */
+  readonly padded?: { readonly cells: readonly string[]; readonly padding: number };
 }
 
 export interface BadLine {
@@ -43,17 +62,35 @@ interface RecordReader<Part> {
 }
 
 /** Yields the records of a file in order, one batch per input chunk. Stops after an unrecoverable parse error. */
-export async function* importRecords(chunks: AsyncIterable<Buffer>, fileFormat: FileFormat): AsyncGenerator<readonly ImportLine[]> {
+export async function* importRecords(chunks: AsyncIterable<Uint8Array>, fileFormat: FileFormat): AsyncGenerator<readonly ImportLine[]> {
   const { encoding } = fileFormat;
   if (fileFormat.format === 'csv')
-    yield* recordsOf(
-      fromLine(decoded(chunks, encoding), fileFormat.layout.headerLine),
-      new CsvRecords(fileFormat.layout, fileFormat.keyFields),
-      '',
-    );
+    yield* recordsOf(fromLine(decoded(chunks, encoding), fileFormat.layout.headerLine), new CsvRecords(fileFormat), '');
   else if (fileFormat.format === 'json' || fileFormat.records !== undefined)
     yield* recordsOf(decoded(chunks, encoding), new JsonRecords(fileFormat.records), '');
-  else yield* recordsOf(encoding.name === UTF_8.name ? chunks : inUtf8(decoded(chunks, encoding)), new NdjsonRecords(), Buffer.alloc(0));
+  else yield* recordsOf(encoding.name === UTF_8.name ? chunks : inUtf8(decoded(chunks, encoding)), new NdjsonRecords(), new Uint8Array());
+}
+
+/**
+ * Some programs end every row with a separator. An unquoted separator in a value also adds a cell, so only the padding
+ * that all rows share is accepted, and only if some row cannot owe it to a split amount.
+ */
+export async function paddingOf(chunks: AsyncIterable<Uint8Array>, format: Omit<CsvFormat, 'padding'>): Promise<number> {
+  let fewest = Number.POSITIVE_INFINITY;
+  let isProven = false;
+  for await (const items of importRecords(chunks, { ...format, padding: Number.POSITIVE_INFINITY }))
+    for (const item of items) {
+      if (item.kind === 'bad') continue;
+      if (item.padded === undefined) return 0;
+      fewest = Math.min(fewest, item.padded.padding);
+      isProven ||= format.layout.separator !== ',' || !SPLIT_AMOUNT.test(item.padded.cells.map(withoutCommas).join());
+    }
+  return isProven ? fewest : 0;
+}
+
+/** A cell with a comma was quoted, so it is not half of an amount. */
+function withoutCommas(cell: string): string {
+  return cell.includes(',') ? 'quoted' : cell;
 }
 
 async function* recordsOf<Part>(parts: AsyncIterable<Part>, reader: RecordReader<Part>, none: Part): AsyncGenerator<readonly ImportLine[]> {
@@ -82,12 +119,12 @@ async function* inUtf8(texts: AsyncIterable<string>): AsyncGenerator<Buffer> {
 }
 
 /** Parses NDJSON, one object per line. Skips empty lines, and does not buffer a line that is too long. */
-class NdjsonRecords implements RecordReader<Buffer> {
-  #parts: Buffer[] = [];
+class NdjsonRecords implements RecordReader<Uint8Array> {
+  #parts: Uint8Array[] = [];
   #length = 0;
   #line = 1;
 
-  *push(chunk: Buffer, { isEnd }: { readonly isEnd: boolean }): Generator<ImportLine> {
+  *push(chunk: Uint8Array, { isEnd }: { readonly isEnd: boolean }): Generator<ImportLine> {
     let start = 0;
     for (let end = chunk.indexOf(0x0a); end !== -1; end = chunk.indexOf(0x0a, start)) {
       this.#add(chunk.subarray(start, end));
@@ -98,7 +135,7 @@ class NdjsonRecords implements RecordReader<Buffer> {
     if (isEnd) yield* this.#finishLine();
   }
 
-  #add(part: Buffer): void {
+  #add(part: Uint8Array): void {
     this.#length += part.length;
     if (this.#length > LINE_BYTES_MAX) this.#parts = [];
     else this.#parts.push(part);
@@ -172,6 +209,7 @@ function* elementsAt(parts: Iterable<JsonPart>, path: string): Generator<JsonTex
 /** Converts each row to an object of strings, in column order. */
 class CsvRecords implements RecordReader<string> {
   readonly #layout: CsvLayout;
+  readonly #padding: number;
   readonly #rows: CsvRows;
   readonly #names: ReadonlySet<string>;
   /** The number of title lines above the header. */
@@ -184,8 +222,9 @@ class CsvRecords implements RecordReader<string> {
   /** The cells of the last dated payment under the current header. */
   #previous: readonly string[] = [];
 
-  constructor(layout: CsvLayout, keyFields: readonly string[] | undefined) {
+  constructor({ layout, keyFields, padding }: CsvFormat) {
     this.#layout = layout;
+    this.#padding = padding;
     const names = layout.header.length === 0 ? layout.columns.map(({ name }) => name) : layout.header;
     this.#keyColumns = keyFields?.flatMap((field) => layout.columns[field === '*' ? 0 : (positionsOf(names, field)[0] ?? -1)] ?? []);
     this.#rows = new CsvRows(layout.separator, Math.max(layout.headerLine, 1));
@@ -225,7 +264,7 @@ class CsvRecords implements RecordReader<string> {
     const keyPositions = this.#keyColumns?.map((column) => this.#columns.indexOf(column));
     const summary = keyPositions && summaryOf(row.cells, { keyPositions, previous: this.#previous });
     if (summary !== undefined) return { kind: 'bad', line: row.line, reason: `a summary row (${summary}), not a payment`, isSummary: true };
-    const record = csvRecord(row, this.#columns);
+    const record = csvRecord(row, this.#columns, this.#padding);
     // An undated payment is a poor sample of what the columns contain.
     if (keyPositions !== undefined && record.kind === 'record' && hasDate(row.cells)) this.#previous = row.cells;
     return record;
@@ -250,9 +289,11 @@ function withoutTitles(rows: readonly CsvRow[], headerLine: number, { titles }: 
   );
 }
 
-function csvRecord({ cells, line }: CsvRow, columns: readonly Column[]): ImportLine {
-  if (cells.length < columns.length || (cells.length > columns.length && !isBlank({ cells: cells.slice(columns.length) }))) {
-    return { kind: 'bad', line, reason: `${cells.length} fields where the header has ${columns.length}` };
+function csvRecord({ cells, line }: CsvRow, columns: readonly Column[], paddingMax: number): ImportLine {
+  const padding = cells.length - columns.length;
+  if (padding < 0 || padding > paddingMax || (padding > 0 && !isBlank({ cells: cells.slice(columns.length) }))) {
+    const fix = padding < 0 ? '' : ' (quote a value that contains the separator, or add the missing column to the header)';
+    return { kind: 'bad', line, reason: `${cells.length} fields where the header has ${columns.length}${fix}` };
   }
   const value: Record<string, string> = {};
   for (const [at, { name, isNamed }] of columns.entries()) {
@@ -264,7 +305,7 @@ function csvRecord({ cells, line }: CsvRow, columns: readonly Column[]): ImportL
     if (name === '__proto__') Object.defineProperty(value, name, { value: cell, enumerable: true });
     else value[name] = cell;
   }
-  return { kind: 'record', line, value, data: JSON.stringify(value) };
+  return { kind: 'record', line, value, data: JSON.stringify(value), ...(padding > 0 && { padded: { cells, padding } }) };
 }
 
 /** Maps the columns to their order in a repeated header. */

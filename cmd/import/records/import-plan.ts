@@ -6,8 +6,7 @@ import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
 import { parseDeltas } from '../../../rpc/formats/delta-json.ts';
 import { usageError } from '../../shared/exit.ts';
 import { type Field, fieldValues, parseField, positionsOf } from '../formats/field-path.ts';
-import type { FileFormat } from '../formats/import-format.ts';
-import type { ImportRecord } from '../formats/import-records.ts';
+import type { FileFormat, ImportRecord } from '../formats/import-records.ts';
 import { fieldText, keyOf, keyParts } from './import-key.ts';
 import type { EqualRows } from './import-survey.ts';
 

@@ -3,13 +3,14 @@
 // file is checked before anything is sent.
 
 import type { Progress } from '../../shared/progress.ts';
-import { detectFormat, type FileFormat, type FormatOptions, formatDescription } from '../formats/import-format.ts';
-import { importRecords } from '../formats/import-records.ts';
+import { detectFormat, type FormatOptions, formatDescription } from '../formats/import-format.ts';
+import { type FileFormat, importRecords } from '../formats/import-records.ts';
 import type { ImportInput } from '../formats/import-source.ts';
 import type { ImportClient, ImportReporter, OnTotals } from './import-client.ts';
 import { type ImportPlan, planFor } from './import-plan.ts';
 import { Importer, type ImportTotals } from './import-sending.ts';
 import { RowCounts, surveyImport } from './import-survey.ts';
+import { MisreadRecords } from './misread-records.ts';
 
 /** The result of checking a file, before anything is sent. */
 export interface PreparedImport {
@@ -73,7 +74,8 @@ export async function sendRecords(
   const progress = await client.startProgress({ label: 'import', total: source.bytes, unit: 'bytes' });
   try {
     const committedBefore = await client.ledger.committedOffset({ partition: plan.partition, signal: client.signal });
-    const records = importRecords(withProgress(source, progress).read(), fileFormat);
+    const misread = new MisreadRecords({ ...plan, name: source.name, encoding: fileFormat.encoding, counts, keyPrefix: '', client });
+    const records = misread.without(importRecords(withProgress(source, progress).read(), fileFormat));
     await new Importer(plan, { client, totals, file: source.name, counts, committedBefore }).run(records);
   } finally {
     progress.stop();

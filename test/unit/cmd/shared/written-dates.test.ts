@@ -6,7 +6,7 @@ import { parseTimeZone } from '../../../../cmd/cli/common/flags.ts';
 import { parseDate } from '../../../../cmd/shared/written-dates.ts';
 import { UTC } from '../../../../rpc/formats/time-zone.ts';
 
-function read(text: string, { zone, order }: { zone?: string; order?: 'dmy' | 'mdy' } = {}): string {
+function read(text: string, { zone, order }: { zone?: string; order?: 'dmy' | 'mdy' | 'ymd' } = {}): string {
   return new Date(parseDate(text, { timeZone: parseTimeZone(zone, {}) ?? UTC, order })).toISOString();
 }
 
@@ -24,6 +24,20 @@ test('a date whose day and month could be swapped needs their order', () => {
   assert.equal(read('01/02/2026', { order: 'mdy' }), '2026-01-02T00:00:00.000Z');
   assert.equal(read('02/02/2026'), '2026-02-02T00:00:00.000Z');
   assert.throws(() => read('13/02/2026', { order: 'mdy' }), /does not exist/);
+});
+
+test('a date with a two-digit year needs the order of its parts', () => {
+  const written = { dmy: ['04.03.26', '4/3/26', '04-Mar-26'], mdy: ['03/04/26', 'Mar 4, 26'], ymd: ['26-03-04', '26/3/4'] };
+  for (const order of ['dmy', 'mdy', 'ymd'] as const)
+    for (const text of written[order]) {
+      assert.equal(read(text, { order }), '2026-03-04T00:00:00.000Z', text);
+      assert.equal(read(`${text} 14:03`, { order }), '2026-03-04T14:03:00.000Z', text);
+      assert.throws(() => read(text), new RegExp(`two-digit year.*--date-order.*${order}`), text);
+    }
+  assert.equal(read('01.01.69', { order: 'dmy' }), '2069-01-01T00:00:00.000Z');
+  assert.equal(read('01.01.70', { order: 'dmy' }), '1970-01-01T00:00:00.000Z');
+  assert.throws(() => read('04-Mar-26', { order: 'mdy' }), /--date-order dmy/);
+  assert.throws(() => read('04.03.2026', { order: 'ymd' }), /does not start with its year/);
 });
 
 test('text that is not a date is refused', () => {

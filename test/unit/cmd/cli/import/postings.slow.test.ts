@@ -42,7 +42,7 @@ test('a bad last transaction stops the import before anything is sent', async (c
   const { code, err } = await run('import --postings', await file(`${HEADER}${DEPOSIT}b,2020-01-30,bank,-1.00\nb,2020-01-30,shop,0.99\n`));
   assert.equal(code, 1, err);
   assert.match(err, /line 4: .*not to zero/);
-  const flags = ['--transfers', '--column from=account', '--column id', '--column id=x', '--tag order=x', '--date-order ymd', '--header 1'];
+  const flags = ['--transfers', '--column from=account', '--column id', '--column id=x', '--tag order=x', '--date-order ydm', '--header 1'];
   for (const flag of flags) assert.equal((await run(`import --postings ${flag}`, await file(HEADER + DEPOSIT))).code, 2, flag);
   for (const flag of ['--force', '--key-prefix a', '--tag a=id', '--transfers --open-accounts'])
     assert.match((await run(`import ${flag}`, await file(HEADER + DEPOSIT))).err, /requires|does not apply/, flag);

@@ -101,7 +101,7 @@ test('combined operations keep their links and description, also with other keys
   assert.deepEqual(await left(`x:${offset}`), [0n, 0n]);
 });
 
-test('a refund without its original is a plain transfer with a warning, and a complete export does not repeat it', async (context) => {
+test('a refund without its original is not sent, and a complete export then links it', async (context) => {
   const { source, copy, rows, load, left } = await setUp(context);
   await source.accounts.transfer({ key: 'second', ...LEG });
   await source.testing.ledger
@@ -111,11 +111,9 @@ test('a refund without its original is a plain transfer with a warning, and a co
     .commit();
   await source.accounts.reverse({ key: 'undo', of: 'part', reinstate: true });
   const { totals, notes } = await load(await rows('part', 'second', 'both', 'undo'));
-  assert.deepEqual(
-    [totals, notes.match(/can be reversed again/g)?.length, await left('second'), await left('part')],
-    [[4, 0], 2, [99n], [0n, 0n]],
-  );
-  assert.deepEqual((await load(await source.out('accounts export'))).totals, [1, 4]);
+  const withheld = ['UNKNOWN_TRANSFER', 'UNKNOWN_TRANSFER', 'UNKNOWN_TRANSFER'];
+  assert.deepEqual([totals, await left('second')], [[1, 0, ...withheld], [100n]], notes);
+  assert.deepEqual([(await load(await source.out('accounts export'))).totals, await left('second')], [[4, 1], [99n]]);
   assert.equal(await copy.balance('shop'), await source.balance('shop'));
 });
 

@@ -39,12 +39,14 @@ for (const format of ['csv', 'ndjson']) {
   });
 }
 
-test('a reversal without its original gets a warning, and is not posted again by a later export', async (context) => {
+test('a reversal without its original is not sent, and one that lost its link is not posted again', async (context) => {
   const [source, copy] = [await openBank(context), await openBank(context)];
   await source.accounts.transfer({ key: 'pay', ...PAYMENT });
   await source.accounts.reverse({ key: 'refund', of: 'pay' });
   const whole = await source.out('accounts export -o ndjson');
-  for (const content of [await source.out('accounts export --since 2020-02-01'), whole.replace(/,"reverses":\[.*?\]/g, ''), whole]) {
+  const later = await copy.file(await source.out('accounts export --since 2020-02-01'), 'export');
+  assert.deepEqual([(await copy.run('import --postings --force', later)).code, await copy.balance('shop')], [8, 0n]);
+  for (const content of [whole.replace(/,"reverses":\[.*?\]/g, ''), whole]) {
     const { code, err } = await copy.run('import --postings --force', await copy.file(content, 'export'));
     assert.equal(code, 0, err);
     assert.match(err, /warning: .*can be reversed again/);
@@ -112,11 +114,12 @@ test('equal legs of an export are not copies, but those of overlapping exports a
   const unnumbered = ndjson.replace(/,"leg":\d/g, '');
   const load = async (content: string, flags = '') => copy.run(`import --postings${flags}`, await copy.file(content, 'export'));
   const once = ' --equal-rows once';
-  for (const [content = '', flags] of [[csv], [ndjson], [unnumbered], [csv, once], [ndjson + ndjson, once]]) {
+  for (const [content = '', flags] of [[csv], [ndjson], [unnumbered, ' --equal-rows count'], [csv, once], [ndjson + ndjson, once]]) {
     const { code, err } = await load(content, flags);
     assert.deepEqual([code, await copy.balance('shop')], [0, 10n], err);
     assert.doesNotMatch(err, /--equal-rows/);
   }
+  assert.match((await load(unnumbered)).err, /BAD_LINE: .*count to post them as equal legs/);
   assert.match((await load(ndjson + ndjson)).err, /BAD_LINE: .*--equal-rows once/);
   assert.match((await load(unnumbered + ndjson, once)).err, /BAD_LINE: .*two exports/);
   assert.match((await load(unnumbered, `${once} --dry-run`)).err, /may be equal legs, and only one is posted/);

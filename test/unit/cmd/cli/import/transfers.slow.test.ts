@@ -21,7 +21,8 @@ test('every format gives the same transfers', async (context) => {
     `{"data":[${rows.join(',')}]}`,
   ];
   for (const [at, content] of files.entries()) {
-    const { committed, duplicates } = await json('import --transfers', await file(content, 'export'));
+    const encoding = { 2: ' --encoding windows-1252', 3: ' --encoding utf-16' }[at] ?? '';
+    const { committed, duplicates } = await json(`import --transfers${encoding}`, await file(content, 'export'));
     assert.deepEqual([committed, duplicates], at === 0 ? [2, 0] : [0, 2], `file ${at}`);
   }
   assert.deepEqual([await balance('alice'), await balance('shop')], [123440n, 10n]);

@@ -69,7 +69,12 @@ const CASES: Readonly<Record<string, Case>> = {
   'a part that is partly undone': { rows: [PAY, 'r p: shop bank 60', 'u r: bank shop 10'], left: [40n], warning: PLAIN },
   'another account': { rows: [PAY, 'r p: shop alice 60'], left: [100n], warning: PLAIN },
   'the wrong direction': { rows: [PAY, 'r p: bank shop 60'], left: [100n], warning: PLAIN },
-  'an unknown payment': { rows: [PAY, 'r q: shop bank 60'], left: [100n], warning: /plain transfer.*cannot be found/ },
+  'an unknown payment': {
+    rows: [PAY, 'r q: shop bank 60'],
+    left: [100n],
+    declined: ['UNKNOWN_TRANSFER'],
+    warning: /not sent.*cannot be found/,
+  },
 };
 
 async function setUp(context: TestContext) {

@@ -64,14 +64,11 @@ test('--open-accounts does not open an account that only looks like another', as
   await refuses('--postings --open-accounts', content, /line 3: .* not in Unicode NFC/);
 });
 
-test('a transaction that repeats without a gap gets a warning, and posts once with --equal-rows once', async () => {
-  const { imports, balance } = stubBooks();
+test('a transaction that repeats without a gap is refused, and posts once with --equal-rows once', async () => {
+  const { imports, refuses, balance } = stubBooks();
   const [debit, credit] = DEPOSIT.split(/(?<=\n)/);
   const copies = [DEPOSIT + DEPOSIT, `${debit}${debit}b,2020-01-30,bank,0\n${credit}${credit}`];
-  for (const rows of copies) {
-    const { notes } = await imports('--postings --dry-run', HEADER + rows);
-    assert.match(notes, /warning: .* line 2: .* 2 times.*--equal-rows/);
-  }
+  for (const rows of copies) await refuses('--postings --dry-run', HEADER + rows, /line 2: .* 2 times.*--equal-rows/);
   for (const rows of [...copies, `${DEPOSIT}${DEPOSIT}b,2020-01-30,bank,0\n${DEPOSIT}`]) {
     await imports('--postings --equal-rows once', HEADER + rows);
     assert.equal(balance('alice'), 500n);

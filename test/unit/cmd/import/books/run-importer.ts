@@ -26,7 +26,7 @@ function settingsOf(flags: string): RowSettings {
 }
 
 /** Returns the totals, the result of the check, and the notes, one in each line. */
-export async function runImporter(ledger: Ledgerline, flags: string, content: string) {
+export async function runImporter(ledger: Ledgerline, flags: string, content: string | Uint8Array) {
   const settings = settingsOf(flags);
   const bytes = Buffer.from(content);
   const source = {

@@ -6,7 +6,7 @@ import type { Leg } from '../../../../../cmd/import/books/transfer-rows.ts';
 import { CommandError, describeError, EXIT, type ExitCode } from '../../../../../cmd/shared/exit.ts';
 import { runImporter } from './run-importer.ts';
 
-type Account = { readonly id: string; readonly asset: string };
+type Account = { readonly id: string; readonly asset: string; readonly min?: bigint | null };
 type Request = { readonly key: string; readonly legs: readonly Leg[]; readonly effectiveAt?: Date };
 
 class StubAccounts {
@@ -76,7 +76,7 @@ export function stubBooks() {
     holding: (id: string) => `${accounts.byId.get(id)?.balance} ${accounts.byId.get(id)?.asset}`,
     legs: (key: string) => accounts.byKey.get(key)?.request.legs.map(({ from, to, amount }) => `${from}>${to} ${amount}`),
     /** Asserts that no row is or would be declined, and that a dry run writes nothing. */
-    async imports(flags: string, content: string) {
+    async imports(flags: string, content: string | Uint8Array) {
       const before = accounts.writes;
       const result = await runImporter(ledger, flags, content);
       assert.deepEqual([result.declined, result.check.mismatched], [[], 0], result.notes);
@@ -84,7 +84,7 @@ export function stubBooks() {
       return result;
     },
     /** Asserts that the import fails and writes nothing. Returns the code, the message and the hint of its error. */
-    async refuses(flags: string, content: string, expected: RegExp, exit: ExitCode = EXIT.failed): Promise<string> {
+    async refuses(flags: string, content: string | Uint8Array, expected: RegExp, exit: ExitCode = EXIT.failed): Promise<string> {
       const before = accounts.writes;
       const error = await runImporter(ledger, flags, content).then(
         () => assert.fail(`${flags} accepts:\n${content}`),

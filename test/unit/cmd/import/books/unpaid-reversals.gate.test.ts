@@ -85,12 +85,12 @@ for (const [name, flag, ids] of [
     assert.deepEqual(await load(flags, refund, pay, other), { committed: 2, duplicates: 1, reasons: [], alice: 0n });
   });
 
-  test(`a reversal without its original is posted, and only once, ${name}`, async (context) => {
+  test(`a reversal without its original waits for it, ${name}`, async (context) => {
     const { other, pay, refund, load } = await exported(context, { ids });
-    assert.deepEqual(await load(flag, refund), { committed: 1, duplicates: 0, reasons: [], alice: 100n });
+    assert.deepEqual(await load(flag, refund), { committed: 0, duplicates: 0, reasons: ['UNKNOWN_TRANSFER'], alice: 0n });
     const skipped = await load(`${flag} --skip-bad`, other, withBadDate(pay), refund);
-    assert.deepEqual(skipped, { committed: 1, duplicates: 1, reasons: [], alice: 100n });
-    assert.deepEqual(await load(flag, other, pay, refund), { committed: 1, duplicates: 2, reasons: [], alice: 0n });
+    assert.deepEqual(skipped, { committed: 1, duplicates: 0, reasons: ['UNKNOWN_TRANSFER'], alice: 0n });
+    assert.deepEqual(await load(`${flag} --force`, pay, refund), { committed: 2, duplicates: 0, reasons: [], alice: 0n });
   });
 }
 
@@ -153,13 +153,16 @@ for (const [flags, header, payment, refund] of HANDWRITTEN)
     assert.deepEqual([committed, await balance('alice')], [2, 0n]);
   });
 
-test('a refund waits if its payment may be an unreadable line, and warns if the payment is nowhere', async (context) => {
+test('a refund waits if its payment may be an unreadable line, or is nowhere', async (context) => {
   const { testing, balance } = await openBank(context);
   const load = (rows: string) => runImporter(testing.ledger, '--transfers --force --skip-bad', `id,from,to,amount,reverses\n${rows}\n`);
   assert.equal((await load('r,bank,alice,5.00,p\np,alice,bank,5,00,x,y')).committed, 0);
   assert.equal((await load('r,bank,alice,5.00,p\np,alice,bank,5.00,')).committed, 2);
   assert.equal(await balance('alice'), 0n);
-  assert.match((await load('s,bank,alice,5.00,q')).notes, /it reverses 'q', which is in neither the file nor the ledger/);
+  assert.match((await load('s,bank,alice,5.00,q')).notes, /not sent, because its original 'q' cannot be found/);
+  assert.equal(await balance('alice'), 0n);
+  assert.equal((await load('s,bank,alice,5.00,')).committed, 1);
+  assert.equal((await load('s,bank,alice,5.00,q')).duplicates, 1);
 });
 
 test('a full refund in a file of transfers is a reversal, so it cannot be repeated', async (context) => {

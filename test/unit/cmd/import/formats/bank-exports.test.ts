@@ -125,14 +125,17 @@ const EXPORTS: readonly Export[] = [
     lineEnd: '\r\n',
     lines: ['sep=|', 'id|a;b', '1|2,5'],
     flags: {},
-    read: 'CSV, pipes, UTF-16, header in line 2',
+    read: 'CSV, pipes, utf-16, header in line 2',
     last: { id: '1', 'a;b': '2,5' },
   },
 ];
 
 for (const { of, encoding = 'utf-8', lines, lineEnd = '\n', flags, read, last } of EXPORTS) {
   test(`the export of ${of} is read`, async () => {
-    const found = await imported(iconv.encode(`${lines.join(lineEnd)}${lineEnd}`, encoding), flags);
+    const found = await imported(iconv.encode(`${lines.join(lineEnd)}${lineEnd}`, encoding), {
+      ...flags,
+      ...(encoding !== 'utf-8' && { encoding }),
+    });
     assert.equal(found.read, read);
     assert.equal(found.lines.at(-1)?.replace(/^[^{]*/, ''), JSON.stringify(last));
     assert.deepEqual(

@@ -68,12 +68,13 @@ test('a CSV row becomes an object of strings in column order', async () => {
   ]);
 });
 
-test('a row with too few or too many cells is bad and parsing continues, and blank rows and blank trailing cells are ignored', async () => {
+test('a row with too few or too many cells is bad and parsing continues, and blank rows are ignored', async () => {
+  const fix = '(quote a value that contains the separator, or add the missing column to the header)';
   assert.deepEqual(await lines('id,t\n1\n2,x\n3,y,z\n,\n4,u,,\n\n'), [
     '2! 1 fields where the header has 2',
     '2 {"id":"2","t":"x"}',
-    '4! 3 fields where the header has 2',
-    '4 {"id":"4","t":"u"}',
+    `4! 3 fields where the header has 2 ${fix}`,
+    `6! 4 fields where the header has 2 ${fix}`,
   ]);
 });
 
@@ -111,20 +112,20 @@ test('a row before the second header is a payment unless it is a title', async (
   assert.deepEqual(await lines('Account;1\nid;n\na;1\nid;n\nb;2\n'), ['a {"id":"a","n":"1"}', 'b {"id":"b","n":"2"}']);
 });
 
-test('when bad lines are skipped, a non-UTF-8 line in a UTF-8 file is a bad line', async () => {
+test('in a file that is declared as UTF-8, a line that is not is a bad line', async () => {
+  const declared = { encoding: 'utf-8', skipBad: true };
   const bytes = Buffer.concat([Buffer.from('id,t\n1,ü\n2,'), iconv.encode('ü', 'windows-1252'), Buffer.from('\n3,x\n')]);
-  assert.deepEqual(await lines(bytes, { skipBad: true }), ['1 {"id":"1","t":"ü"}', '3! not UTF-8', '3 {"id":"3","t":"x"}']);
-  await assert.rejects(lines(bytes), /line 2 is not UTF-8/);
-  assert.deepEqual(
-    await lines(Buffer.concat([Buffer.from('{"id":"ü"}\n{"id":"'), Buffer.of(0xff), Buffer.from('"}\n')]), { skipBad: true }),
-    ['ü {"id":"ü"}', '2! not UTF-8'],
-  );
+  assert.deepEqual(await lines(bytes, declared), ['1 {"id":"1","t":"ü"}', '3! not UTF-8', '3 {"id":"3","t":"x"}']);
+  await assert.rejects(lines(bytes), /line 3 is not UTF-8/);
+  assert.deepEqual(await lines(Buffer.concat([Buffer.from('{"id":"ü"}\n{"id":"'), Buffer.of(0xff), Buffer.from('"}\n')]), declared), [
+    'ü {"id":"ü"}',
+    '2! not UTF-8',
+  ]);
 });
 
 test('a header that cannot be decoded is rejected, even when bad lines are skipped', async () => {
   const bytes = iconv.encode('id;Сумма\n1;5\n', 'windows-1251');
-  for (const flags of [{ skipBad: true }, { encoding: 'utf-8' }])
-    await assert.rejects(lines(bytes, flags), /line 1, the header, is in another encoding/);
+  await assert.rejects(lines(bytes, { encoding: 'utf-8', skipBad: true }), /line 1, the header, is in another encoding/);
 });
 
 test('an empty or header-only file has no records', async () => {
