@@ -205,7 +205,7 @@ soak: build
 replacement-test: build
 	@LEDGERLINE_REPLACEMENT_SECONDS=$(or $(SECONDS),600) LEDGERLINE_REPLACEMENT_SEED=$(SEED) $(NODE) --test build/test/processes/cluster/rolling-replacement.test.js
 
-## Upgrade from each release and roll back, under load and kill -9: SECONDS=300 SEED=1
+## Upgrade from the last release with formats 1 and 5, and roll back, under load and kill -9: SECONDS=300 SEED=1
 upgrade-test: build
 	@LEDGERLINE_UPGRADE_SECONDS=$(or $(SECONDS),300) LEDGERLINE_UPGRADE_SEED=$(SEED) $(NODE) --test --test-concurrency=1 build/test/processes/upgrade/upgrade*.test.js
 
@@ -237,7 +237,7 @@ package-test: build
 
 ## Test the bundles of `deploy init` on machines with systemd. Not part of test-long
 ## Needs root, cgroup v1, systemd-nspawn, debootstrap, SeaweedFS, PostgreSQL and NATS
-systemd-test: build pack build/release-package-e106efe build/release-package-6f3c8a0
+systemd-test: build pack build/release-package-f702801
 	@bash test/rigs/systemd.sh up build/packages/ledgerline-[0-9]*.tgz build/release-package-*/*.tgz && \
 	  trap 'bash test/rigs/systemd.sh down' EXIT && \
 	  bash test/rigs/systemd.sh run $(NODE) --test-reporter=spec build/test/processes/systemd/site.js && \
@@ -330,8 +330,8 @@ bench-refunds: build
 bench-reconcile: build
 	@$(NODE) build/test/bench/reconcile.js $(if $(TRANSACTIONS),--transactions $(TRANSACTIONS))
 
-## An old ledger on a slow disk under overload, beside 0.6.0. NODES=3
-## ONLY=steady,resend,overload,bulk,readers BUILDS=0.6.0,0.7.0,current,old-client (the SDK of 0.6.0)
+## An old ledger on a slow disk under overload, beside the last release. NODES=3
+## ONLY=steady,resend,overload,bulk,readers BUILDS=released,current,old-client (the SDK of the last release)
 ## READERS=1 adds heavy readers to every scenario. SHORT=1 is a smoke test
 bench-overload: build
 	@$(NODE) build/test/bench/overload/main.js $(if $(SHORT),--short) $(if $(READERS),--readers) $(if $(ONLY),--only $(ONLY)) $(if $(BUILDS),--builds $(BUILDS)) $(if $(NODES),--nodes $(NODES))
@@ -348,9 +348,9 @@ bench-mirror: build
 ## A large ledger against one of a million transfers: TRANSFERS=100000000 NODES=1 RETENTION=1GiB
 ## DIR=PATH keeps the large ledger. STEP=fill only fills it, resumably. STEP=measure only measures
 ## ONLY=size omits the part on tags and value dates, and ONLY=books the rest. SHORT=1 is a smoke test
-## ONLY=age compares a large key index with that of 0.5.0, on 10 GB of disk. RECORDS=N sets its size
+## ONLY=age compares a large key index with that of the last release, on 10 GB of disk. RECORDS=N sets its size
 ## PART=node,vote,follower,block,resume selects its parts
-## BUILDS=0.5.0,current selects the builds, except for the part node
+## BUILDS=released,current selects the builds, except for the part node
 ## ONLY=sustained AGAINST=COMMIT compares the CPU time of 48 million transfers in nonstop batches
 bench-growth: build
 	@$(NODE) build/test/bench/growth/main.js $(if $(SHORT),--short) $(if $(TRANSFERS),--transfers $(TRANSFERS)) $(if $(NODES),--nodes $(NODES)) $(if $(RETENTION),--retention $(RETENTION)) $(if $(DIR),--directory '$(DIR)') $(if $(RECORDS),--records $(RECORDS)) $(if $(PART),--part $(PART)) $(if $(BUILDS),--build $(BUILDS)) $(if $(AGAINST),--against '$(AGAINST)') $(if $(STEP),--step $(STEP)) $(if $(ONLY),--only $(ONLY))

@@ -9,7 +9,7 @@ import { markdownTable } from './markdown-table.ts';
 const seconds = (ms = Number.NaN): string => (ms / 1000).toFixed(1);
 
 export async function faults(directory: string, findings: Findings): Promise<void> {
-  console.log('longest pause in seconds, with this SDK and, in parentheses, that of 0.5.0');
+  console.log('longest pause in seconds, with this SDK and, in parentheses, that of the last release');
   const rows = [['fault', ...ACTIVITIES, 'new leader after']];
   for (const [at, scenario] of SCENARIOS.entries()) {
     const { name, withVolumes } = scenario;

@@ -43,7 +43,7 @@ const FENCE = [
 ];
 const RECONCILE = [
   ...processes('restore/reconcile', 'restore/replay-exclusions', 'restore/replay-races', 'restore/reconcile-sources'),
-  ...processes('restore/replay-sources', 'restore/four-kinds', 'upgrade/released-pause', 'restore'),
+  ...processes('restore/replay-sources', 'restore/four-kinds', 'upgrade/released-pause', 'upgrade/stored-recoveries', 'restore'),
   'chaos/lose-site',
 ];
 const RESTORE = [
@@ -54,7 +54,7 @@ const RESTORE = [
   'simulation/archive',
   'chaos/archive',
 ];
-const IMPORT = ['unit/cmd/import', 'unit/cmd/cli/import', ...processes('imports')];
+const IMPORT = ['unit/cmd/import', 'unit/cmd/cli/import', ...processes('imports', 'upgrade/stored-requests')];
 const CHAOS = ['unit/cmd/chaos', 'unit/cmd/cli/chaos', ...processes('chaos'), 'chaos'];
 const PAGES = ['unit/client-sdk/snippets', 'unit/client-sdk/examples', ...processes('manual')];
 const AUDIT = ['unit/cmd/shared/audit', 'unit/cmd/cli/audit', ...processes('monitoring/audit-reads', 'accounts/account-roles')];

@@ -46,13 +46,6 @@ export const SLOW_DISK_BUGS = {
     ...PRE_VOTE_WHILE_WRITING,
     unit: `${ELECTIONS}: a node that writes its vote refuses pre-votes, except that its candidate gets one after the vote`,
   },
-  'impatient-release-cancels-elections': {
-    story: 'One node of an earlier release cancels every election on slow disks.',
-    file: 'consensus/core/raft.js',
-    find: ' && !awaitsSlowElection(context)',
-    replace: '',
-    unit: 'unit/consensus/core/mixed-elections: one node of 0.7.0 does not prevent an election on disks with which that release never elects',
-  },
   'transfer-ignores-the-disks': {
     story: 'A leadership transfer under load always times out before its target has written the log.',
     file: 'consensus/core/transfer.js',

@@ -8,7 +8,7 @@ import { KEY_FLAG_ORDERED, KEY_FLAGS_AT, KEY_OFFSET_AT, KEY_ROW_BYTES } from '..
 import { nodeDisk } from '../../log/disk/node-disk.ts';
 import { loadTarget } from '../../log/keys/merge-plan.ts';
 import { RunDirectory } from '../../log/keys/run-directory.ts';
-import { pathOf, type RunLocation } from '../../log/keys/run-file.ts';
+import type { RunLocation } from '../../log/keys/run-file.ts';
 import { type Manifest, type RunInfo, readManifest, writeManifest } from '../../log/keys/run-manifest.ts';
 import { type WritePolicy, writeRun, writeRuns } from '../../log/keys/run-writer.ts';
 import { runOptions } from './key-runs.ts';
@@ -62,30 +62,6 @@ export function addLevels(path: string, records: number): Promise<void> {
       const nextInLevel = () => ({ ...nextLocation(), placement: { level, salt } });
       added.push(...(await writeLevel(nextInLevel, sortedRows(Math.min(left, capacity)), rowsMax)));
     }
-    return added;
-  });
-}
-
-/**
- * Adds final runs, as in 0.5.0. They are hard links to one file, because run numbers that are equal modulo 2^32 have
- * the same checksums. Each costs its own memory and reads, but the node must not take a snapshot.
- */
-export function addFinalRuns(path: string, records: number): Promise<void> {
-  return extend(path, async (nextLocation, { finalRunKeys }) => {
-    const length = Math.max(1, Math.floor(records / finalRunKeys));
-    const location = nextLocation();
-    const info = await writeOne(location, Math.ceil(records / length));
-    const added = Array.from({ length }, (_, copy) => ({ ...info, number: info.number + copy * 2 ** 32 }));
-    for (const { number } of added.slice(1)) await link(pathOf(location), pathOf({ ...location, number }));
-    return added;
-  });
-}
-
-/** Like `addFinalRuns`, but every record has its own id, so the node can take a snapshot. */
-export function addDistinctRuns(path: string, records: number): Promise<void> {
-  return extend(path, async (nextLocation, { finalRunKeys }) => {
-    const added: RunInfo[] = [];
-    for (let left = records; left > 0; left -= finalRunKeys) added.push(await writeOne(nextLocation(), Math.min(left, finalRunKeys)));
     return added;
   });
 }

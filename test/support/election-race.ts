@@ -1,5 +1,5 @@
-// Times one election among Raft cores on simulated time, with the default timeouts. Each node has its own fsync time,
-// and may run the core of a release. It models only what an election needs, so thousands run in a second.
+// Times one election among Raft cores on simulated time, with the default timeouts. Each node has its own fsync time.
+// It models only what an election needs, so thousands run in a second.
 import { Random } from '../../cmd/shared/random.ts';
 import type { Input, Ready } from '../../consensus/core/interface.ts';
 import { Raft } from '../../consensus/core/raft.ts';
@@ -21,7 +21,6 @@ export interface Racer {
   readonly fsyncMs: number;
   /** Its log has an entry that the others lack. */
   readonly isAhead?: boolean;
-  readonly core?: typeof Raft;
 }
 
 /** `crash`: the followers lose their connection to the leader. `silence`: they time out. `start`: all nodes start. */
@@ -46,7 +45,7 @@ export async function electionMs({ racers, onset, seed }: Race): Promise<number>
   for (const [at, racer] of racers.entries()) {
     const id = ids[at] as NodeId;
     const config = { ...CONFIG, ...DEFAULT_RAFT_TIMING, id, voters, seed: random.next(), succession: seed, invariants: 'cheap' } as const;
-    const raft = new (racer.core ?? Raft)(config, restoredFrom({ term: 1, log: racer.isAhead ? [1, 1] : [1] }));
+    const raft = new Raft(config, restoredFrom({ term: 1, log: racer.isAhead ? [1, 1] : [1] }));
     const fsyncMs = () => racer.fsyncMs * random.between(1 - JITTER_SHARE, 1 + JITTER_SHARE);
     const node = new RacingNode(raft, { scheduler, send, fsyncMs });
     nodes.set(id, node);

@@ -11,7 +11,7 @@ import { packDirectory, prepareOnFixedPorts, unpackDirectory } from './fixture-c
 import { writeFormat5History } from './format-5-history.ts';
 import { runOptions } from './key-runs.ts';
 import { type CleanupScope, MAIN, READY_MS, ready, until } from './processes.ts';
-import { type Release, releasedVersion, releasedWithEdits } from './released.ts';
+import { releasedVersion, releasedWithEdits, type SupportedRelease } from './released.ts';
 
 export const [COMPLETE, LATE] = ['n1', 'n3'];
 /** The stored membership fixes the addresses. These ports are below the range of `freePorts`. */
@@ -51,7 +51,7 @@ async function compact(ledger: Ledgerline): Promise<void> {
   });
 }
 
-export async function writeKeyGapFixture(scope: CleanupScope, commit: Release, fixture: string): Promise<void> {
+export async function writeKeyGapFixture(scope: CleanupScope, commit: SupportedRelease, fixture: string): Promise<void> {
   const cluster = await prepareCluster(scope, await releasedWithEdits(commit, 'key-gap', EDITS));
   for (const id of cluster.ids()) cluster.startNode(id);
   await ready(cluster, { everyNode: true });

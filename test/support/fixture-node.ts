@@ -5,7 +5,6 @@ import { Ledgerline } from '@ledgerline/client';
 import { DevCluster } from '../../cmd/testkit/dev-cluster.ts';
 import { drillUnlessReplacing, liftDrill } from './drill.ts';
 import { type CleanupScope, Cleanups, commandInProcess, READY_MS, temporaryDirectory } from './processes.ts';
-import { runProgram } from './released-programs.ts';
 
 /** Creates the data directory of the only node. */
 type Fill = (cluster: DevCluster) => Promise<void>;
@@ -21,14 +20,6 @@ async function prepareNode(scope: CleanupScope): Promise<{ readonly cluster: Dev
   const cluster = await DevCluster.prepare({ nodes: 1, partitions: 1, basePort: 0, directory: await temporaryDirectory(cleanups) });
   cleanups.after(() => cluster.stop('SIGKILL'));
   return { cluster, cleanups };
-}
-
-/** Restores `source` into a new cluster of one node, with the command `main`. Does not start it. */
-export async function restoredBy(scope: CleanupScope, main: string, source: string): Promise<DevCluster> {
-  const { cluster } = await prepareNode(scope);
-  const { code, text } = await runProgram(main, 'restore', source, '--config', cluster.configFile('n1'));
-  assert.equal(code, 0, text);
-  return cluster;
 }
 
 export async function startFixtureNode(scope: CleanupScope, fill: Fill): Promise<FixtureNode> {
@@ -54,8 +45,8 @@ export function restoring(source: string, ...restoreFlags: string[]): Fill {
   };
 }
 
-/** Copies the data directory of a fixture, so that the cluster keeps its id. */
-export function copying(fixture: string): Fill {
+/** Copies the data directory of a fixture, so that the cluster keeps its id. `sections` extend the configuration. */
+export function copying(fixture: string, sections: object = {}): Fill {
   return async (cluster) => {
     await cp(`${fixture}/data`, cluster.dataDirectory('n1'), { recursive: true });
     // The node keeps the addresses of its genesis, and listens on the free ports of this test.
@@ -68,7 +59,7 @@ export function copying(fixture: string): Fill {
     const member = { id: 'n1', ...(await addressesIn(`${fixture}/data/genesis`, 'peerAddress', 'clientAddress')) };
     await writeFile(
       cluster.configFile('n1'),
-      JSON.stringify({ node: { id: 'n1', data: 'data' }, listen, cluster: { initialMembers: [member] } }),
+      JSON.stringify({ node: { id: 'n1', data: 'data' }, listen, cluster: { initialMembers: [member] }, ...sections }),
     );
   };
 }

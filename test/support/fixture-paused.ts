@@ -14,7 +14,7 @@ import { type Deploy, FixtureSite } from './fixture-site.ts';
 import { MirrorDatabase } from './mirror.ts';
 import { TestPostgres } from './postgres.ts';
 import { type CleanupScope, READY_MS, ready, startCluster, temporaryDirectory } from './processes.ts';
-import { type Release, releasedDeploy, releasedVersion } from './released.ts';
+import { releasedDeploy, releasedVersion, type SupportedRelease } from './released.ts';
 import { runProgram } from './released-programs.ts';
 
 export const PAYMENT = { from: 'bank', to: 'shop', amount: 10n };
@@ -25,7 +25,7 @@ export type Places = Readonly<Record<'kept' | 'lost', string>>;
 /** Longer than the old cluster runs. The hold is overdue in every test, and only the pause keeps it open. */
 const HOLD_MS = 60_000;
 
-export async function writePausedFixture(scope: CleanupScope, commit: Release, fixture: string): Promise<void> {
+export async function writePausedFixture(scope: CleanupScope, commit: SupportedRelease, fixture: string): Promise<void> {
   const { main, Ledgerline } = await releasedVersion(commit);
   const scratch = await temporaryDirectory(scope);
   const cluster = await startCluster(scope, { nodes: 1, program: () => main });

@@ -5,9 +5,9 @@ import { parse, stringify } from 'yaml';
 import { DevCluster } from '../../cmd/testkit/dev-cluster.ts';
 import { packDirectory } from './fixture-cluster.ts';
 import { type CleanupScope, READY_MS, ready, temporaryDirectory, until } from './processes.ts';
-import { type Release, releasedVersion } from './released.ts';
+import { releasedVersion, type SupportedRelease } from './released.ts';
 
-export async function writePreservedFixture(scope: CleanupScope, commit: Release, fixture: string): Promise<void> {
+export async function writePreservedFixture(scope: CleanupScope, commit: SupportedRelease, fixture: string): Promise<void> {
   const { main, Ledgerline } = await releasedVersion(commit);
   const directory = await temporaryDirectory(scope);
   const cluster = await DevCluster.prepare({ directory, nodes: 3, partitions: 1, basePort: 0, program: () => main });

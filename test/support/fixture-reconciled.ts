@@ -12,7 +12,7 @@ import { copyToFixture } from './fixture-node.ts';
 import { MirrorDatabase } from './mirror.ts';
 import { TestPostgres } from './postgres.ts';
 import { type CleanupScope, READY_MS, ready, startCluster, temporaryDirectory } from './processes.ts';
-import { type Release, releasedVersion } from './released.ts';
+import { releasedVersion, type SupportedRelease } from './released.ts';
 import { runProgram } from './released-programs.ts';
 
 const PAYMENT = { from: 'bank', to: 'shop', amount: 10n };
@@ -31,7 +31,7 @@ export async function sendLostRequests(ledger: Ledgerline): Promise<boolean[]> {
   return receipts.map(({ duplicate }) => duplicate);
 }
 
-export async function writeReconciledFixture(scope: CleanupScope, commit: Release, fixture: string): Promise<void> {
+export async function writeReconciledFixture(scope: CleanupScope, commit: SupportedRelease, fixture: string): Promise<void> {
   const { main, Ledgerline } = await releasedVersion(commit);
   const cluster = await startCluster(scope, { nodes: 1, program: () => main });
   const database = await MirrorDatabase.create(await TestPostgres.start(scope));

@@ -1,14 +1,15 @@
 // The recipes and the example service of version 0.5.0, and an implementation of that version's advice for scoped
 // services.
-import { execFileSync } from 'node:child_process';
+import { readFile } from 'node:fs/promises';
+import { basename } from 'node:path';
 import type { Ledgerline } from '@ledgerline/client';
 import { transform } from 'esbuild';
 import type { Order } from '../../client-sdk/examples/recipes/marketplace-checkout.ts';
 import { PREFIX } from './recipe-scenarios.ts';
 
-/** Loads a file of client-sdk/examples from the release history. It uses the SDK of this build. */
+/** Loads a file of client-sdk/examples from the fixture of that version. It uses the SDK of this build. */
 export async function legacyExample<Module>(name: string): Promise<Module> {
-  const source = execFileSync('git', ['show', `e106efe:client-sdk/examples/${name}.ts`], { encoding: 'utf8' });
+  const source = await readFile(`test/fixtures/release-e106efe/examples/${basename(name)}.ts.txt`, 'utf8');
   const { code } = await transform(source.replace('@ledgerline/client', import.meta.resolve('@ledgerline/client')), { loader: 'ts' });
   return import(`data:text/javascript;base64,${Buffer.from(code).toString('base64')}`);
 }

@@ -1,11 +1,13 @@
 // Detects the optional programs and capabilities that tests use. Every machine has Node.js, npm, make, git, a POSIX
 // shell and the core utilities. A test declares anything else with `{ skip: needs(...) }`. Each prerequisite is probed
 // on first use, once per process.
+
 import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { delimiter, dirname, join, resolve } from 'node:path';
 import type { ContainerRuntimeClient } from 'testcontainers';
+import { LAST_RELEASE } from './last-release.ts';
 
 /** Debian's interpreter, which can import Debian's packages. */
 export const SYSTEM_PYTHON = '/usr/bin/python3';
@@ -27,8 +29,6 @@ const JOURNAL_DIRECTORY = process.env.LEDGERLINE_JOURNAL_DIR ?? join(process.cwd
 export const JOURNAL = join(JOURNAL_DIRECTORY, 'journal.ndjson');
 export const JOURNAL_BALANCES = join(JOURNAL_DIRECTORY, 'journal-balances.csv');
 
-/** A clone that has this commit also has the later releases. */
-const FIRST_RELEASE = '5da6cc2';
 const POSTGRES_VERSIONS = '/usr/lib/postgresql';
 const MAVEN_ARTIFACTS = [
   ...['compiler', 'resources', 'jar', 'surefire'].map((name) => `org/apache/maven/plugins/maven-${name}-plugin`),
@@ -102,7 +102,7 @@ const PROBES = {
   'a Kubernetes control plane': () => areOnPath(...CONTROL_PLANE),
   'a Kubernetes node': () => areOnPath(...KUBERNETES_NODE) && cniDirectory() !== undefined,
 
-  'the release history': () => succeeds('git', 'cat-file', '-e', `${FIRST_RELEASE}^{tree}`),
+  'the release history': () => succeeds('git', 'cat-file', '-e', `${LAST_RELEASE}^{tree}`),
   'the sample journal': () => existsSync(JOURNAL) && existsSync(JOURNAL_BALANCES),
 } satisfies Record<string, () => boolean>;
 

@@ -85,7 +85,7 @@ export async function enableMetrics(cluster: DevCluster, id: string): Promise<vo
   await appendFile(cluster.configFile(id), `metrics: { listen: ${(await freePorts(1))[0]} }\n`);
 }
 
-/** Removes the metrics port from the node's configuration, because versions before 0.1.0 reject that key. */
+/** Removes the metrics port from the node's configuration, so that `enableMetrics` can add another. */
 export async function disableMetrics(cluster: DevCluster, id: string): Promise<void> {
   const file = cluster.configFile(id);
   await writeFile(file, (await readFile(file, 'utf8')).replace(/^metrics: .*\n/m, ''));

@@ -1,6 +1,5 @@
-// Builds a released commit from the repository's history, for compatibility tests. The build uses the installed
-// packages, so it needs no network, and it is cached under build/. package.json therefore keeps the packages that only
-// releases import, such as cli-table3.
+// Names the releases, and builds the last one from the repository's history, for the tests of upgrades. The build uses
+// the installed packages, so it needs no network, and it is cached under build/. Earlier releases exist only as fixtures.
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
@@ -10,14 +9,13 @@ import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import type { Ledgerline } from '@ledgerline/client';
 import { type BuildOptions, build } from 'esbuild';
+import { LAST_RELEASE, LAST_VERSION } from './last-release.ts';
 
-/** The releases that the process tests run beside this build, oldest first. They predate accounts. */
-export const RELEASES = ['5da6cc2', '3da0ee5'] as const;
-/** The releases that cannot read cluster format 3. */
-export const RELEASES_BEFORE_FORMAT_3 = [...RELEASES, '568f56a'] as const;
-export const LAST_RELEASE = 'f702801';
-/** Every released commit, oldest first. Public names, types and message bytes are compared with each. */
-export const ALL_RELEASES = [...RELEASES_BEFORE_FORMAT_3, 'f47f8a6', '2f08052', 'e106efe', '6f3c8a0', '6b5cdc4', LAST_RELEASE] as const;
+export { LAST_RELEASE, LAST_VERSION };
+/** Every released commit, oldest first: the first release, and then 0.1.0, 0.2.0 and so on. Each has a fixture. */
+export const ALL_RELEASES = ['5da6cc2', '3da0ee5', '568f56a', 'f47f8a6', '2f08052', 'e106efe', '6f3c8a0', '6b5cdc4', LAST_RELEASE] as const;
+/** A release whose programs must work with this build. No test builds another. */
+export type SupportedRelease = typeof LAST_RELEASE;
 export type Release = (typeof ALL_RELEASES)[number];
 
 /** The given release and all later ones. */
@@ -25,17 +23,6 @@ export function releasesFrom(first: Release): readonly Release[] {
   return ALL_RELEASES.slice(ALL_RELEASES.indexOf(first));
 }
 
-const VERSIONS: Readonly<Record<Release, string | undefined>> = {
-  '5da6cc2': undefined,
-  '3da0ee5': '0.1.0',
-  '568f56a': '0.2.0',
-  f47f8a6: '0.3.0',
-  '2f08052': '0.4.0',
-  e106efe: '0.5.0',
-  '6f3c8a0': '0.6.0',
-  '6b5cdc4': '0.7.0',
-  f702801: '0.8.0',
-};
 const BUILD = join(process.cwd(), 'build');
 const run = promisify(execFile);
 
@@ -43,26 +30,26 @@ export interface Released {
   /** The release's `ledgerline` command. */
   readonly main: string;
   /** The version that its nodes report. */
-  readonly version: string | undefined;
-  /** The release's client. It has fewer methods than this type declares. */
+  readonly version: string;
+  /** The release's client. It may lack methods that this type declares. */
   readonly Ledgerline: typeof Ledgerline;
   /** The sample node configuration of the release. */
   readonly nodeYaml: string;
-  /** Holds client.js, the release's files in source/ and, from 3da0ee5 on, memory.js, postgres.js and sqlite.js. */
+  /** Holds client.js, the release's files in source/, memory.js, postgres.js and sqlite.js. */
   readonly directory: string;
 }
 
 /** A shallow clone lacks the commit, so a test that calls this needs the release history. */
-export async function releasedVersion(commit: Release = '5da6cc2'): Promise<Released> {
+export async function releasedVersion(commit: SupportedRelease): Promise<Released> {
   const directory = join(BUILD, `release-${commit}`);
   if (!existsSync(directory)) await buildRelease(commit, directory);
   const client = (await import(pathToFileURL(join(directory, 'client.js')).href)) as Pick<Released, 'Ledgerline'>;
   const nodeYaml = join(directory, 'source', 'deploy', 'node.yaml');
-  return { main: join(directory, 'ledgerline.js'), version: VERSIONS[commit], Ledgerline: client.Ledgerline, nodeYaml, directory };
+  return { main: join(directory, 'ledgerline.js'), version: LAST_VERSION, Ledgerline: client.Ledgerline, nodeYaml, directory };
 }
 
 /** The `/internal` module and the client.proto of a release. */
-export async function releasedProtocol(commit: string): Promise<{ readonly codec: object; readonly proto: string }> {
+export async function releasedProtocol(commit: SupportedRelease): Promise<{ readonly codec: object; readonly proto: string }> {
   const directory = join(BUILD, `release-protocol-${commit}`);
   if (!existsSync(directory)) await buildRelease(commit, directory, bundleProtocol);
   const codec = (await import(pathToFileURL(join(directory, 'internal.js')).href)) as object;
@@ -71,47 +58,18 @@ export async function releasedProtocol(commit: string): Promise<{ readonly codec
 
 async function bundleProtocol(work: string): Promise<void> {
   const source = join(work, 'source');
-  // From 0.3.0 on, the server's halves of the stream codecs are in rpc/.
-  // From 0.4.0 on, `decodeSubmitRequest` is a test helper around the node's parser.
   const modules = [
     'client-sdk/src/internal.ts',
-    'rpc/protocol/submit-codec.ts',
-    'rpc/protocol/tail-codec.ts',
+    ...['submit-codec', 'submit-one-codec', 'tail-codec'].map((name) => `rpc/protocol/${name}.ts`),
     'test/support/submit-request.ts',
   ];
-  const exports = modules.filter((path) => existsSync(join(source, path))).map((path) => `export * from './${path}';`);
+  const exports = modules.map((path) => `export * from './${path}';`);
   const stdin = { contents: exports.join('\n'), resolveDir: source };
   await build({ ...optionsFor(source), stdin, outfile: join(work, 'internal.js'), packages: 'external' });
 }
 
-/** The transaction parser, the ledger and the batch codec of a release from 0.3.0 on. */
-export async function releasedLedger(commit: Release): Promise<object> {
-  const directory = join(BUILD, `release-ledger-${commit}`);
-  if (!existsSync(directory)) await buildRelease(commit, directory, bundleLedger);
-  return (await import(pathToFileURL(join(directory, 'ledger.js')).href)) as object;
-}
-
-async function bundleLedger(work: string): Promise<void> {
-  const source = join(work, 'source');
-  const modules = ['rpc/protocol/envelope.ts', 'consensus/ledger/ledger.ts', 'consensus/vocabulary/batch.ts'];
-  const stdin = { contents: modules.map((path) => `export * from './${path}';`).join('\n'), resolveDir: source };
-  await build({ ...optionsFor(source), stdin, outfile: join(work, 'ledger.js'), packages: 'external' });
-}
-
-/** The Raft core of a release. */
-export async function releasedCore(commit: string): Promise<object> {
-  const directory = join(BUILD, `release-core-${commit}`);
-  if (!existsSync(directory)) await buildRelease(commit, directory, bundleCore);
-  return (await import(pathToFileURL(join(directory, 'core.js')).href)) as object;
-}
-
-async function bundleCore(work: string): Promise<void> {
-  const source = join(work, 'source');
-  await build({ ...optionsFor(source), entryPoints: [join(source, 'consensus', 'core', 'raft.ts')], outfile: join(work, 'core.js') });
-}
-
-/** The functions of `ledgerline deploy` of a release from 0.5.0 on. */
-export async function releasedDeploy(commit: Release): Promise<object> {
+/** The functions of `ledgerline deploy` of a release. */
+export async function releasedDeploy(commit: SupportedRelease): Promise<object> {
   const directory = join(BUILD, `release-deploy-${commit}`);
   if (!existsSync(directory)) await buildRelease(commit, directory, bundleDeploy);
   return (await import(pathToFileURL(join(directory, 'source', 'deploy.js')).href)) as object;
@@ -120,8 +78,7 @@ export async function releasedDeploy(commit: Release): Promise<object> {
 /** The output is inside the release's package, so that it reads the release's own systemd units. */
 async function bundleDeploy(work: string): Promise<void> {
   const source = join(work, 'source');
-  const modules = ['init', 'scripts', 'run-init', 'run-deploy'].map((name) => `cmd/cli/deploy/${name}.ts`);
-  const contents = modules.flatMap((path) => (existsSync(join(source, path)) ? `export * from './${path}';` : [])).join('\n');
+  const contents = ['run-init', 'run-deploy'].map((name) => `export * from './cmd/cli/deploy/${name}.ts';`).join('\n');
   await build({
     ...optionsFor(source),
     stdin: { contents, resolveDir: source },
@@ -135,7 +92,7 @@ async function bundleDeploy(work: string): Promise<void> {
 type Edit = Readonly<Record<'file' | 'find' | 'replace', string>>;
 
 /** Builds a variant of the command of a release, such as one with smaller limits, and returns its path. */
-export async function releasedWithEdits(commit: Release, variant: string, edits: readonly Edit[]): Promise<string> {
+export async function releasedWithEdits(commit: SupportedRelease, variant: string, edits: readonly Edit[]): Promise<string> {
   const directory = join(BUILD, `release-${variant}-${commit}`);
   await rm(directory, { recursive: true, force: true });
   await buildRelease(commit, directory, async (work) => {
@@ -194,9 +151,9 @@ async function bundle(work: string): Promise<void> {
   await build({
     ...optionsFor(source),
     entryPoints: {
-      ledgerline: existsSync(main) ? main : join(source, 'cmd', 'main.ts'),
+      ledgerline: main,
       client: join(sdk, 'index.ts'),
-      ...Object.fromEntries(stores.filter(([, path]) => existsSync(path))),
+      ...Object.fromEntries(stores),
     },
     outdir: work,
     splitting: true,

@@ -14,7 +14,7 @@ import { type Controls, type Link, linksBetween, linksFrom } from '../../cmd/cha
 import type { Impairment } from '../../cmd/testkit/agent-protocol.ts';
 import { endpointOf } from '../../consensus/vocabulary/node-id.ts';
 import { until } from './processes.ts';
-import { releasedVersion } from './released.ts';
+import { LAST_RELEASE, releasedVersion } from './released.ts';
 import { ACTIVITIES, type Activity, awaitProgress, PayingClient } from './sick-node-clients.ts';
 
 /** Far above every bound, for a loaded machine. A fault is not healed meanwhile, so a stall still fails. */
@@ -163,8 +163,7 @@ export const SCENARIOS: readonly Scenario[] = [
 /** Rejects unless all clients make progress during the fault, the cluster recovers, and each payment is logged once. */
 export async function runScenario(scenario: Scenario, directory: string): Promise<Measurement> {
   const { role, partitions = 1, withVolumes = false } = scenario;
-  // The SDK of 0.5.0 does not avoid unfit nodes, so it depends on the nodes to move it.
-  const sdks = { released: (await releasedVersion('e106efe')).Ledgerline, current: Ledgerline };
+  const sdks = { released: (await releasedVersion(LAST_RELEASE)).Ledgerline, current: Ledgerline };
   const { signal } = new AbortController();
   const events: RunEvent[] = [];
   const record = (event: RunEvent): void => void events.push(event);

@@ -1,7 +1,9 @@
 // The part of a release fixture that proves retries: `killed` has the nodes of a cluster after kill -9, and every
 // request that the release's own client, gateway and importer sent to it. fixture-requests.ts writes it.
+
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { gunzipSync } from 'node:zlib';
 import type { Decision, KeyInput, Ledgerline } from '@ledgerline/client';
 import { z } from 'zod';
 import { listOf } from './account-history.ts';
@@ -54,6 +56,7 @@ export interface Senders {
   readonly scratch: string;
 }
 
+/** Only the clients before 0.2.0 wrote `payout.v1`, whose default is random. */
 export const TYPES = {
   'charge.v1': z.object({ cents: z.bigint() }),
   'payout.v1': z.object({ cents: z.bigint(), reference: z.string().default(() => crypto.randomUUID()) }),
@@ -137,5 +140,6 @@ export async function readFixtureJson<Value>(path: string): Promise<Value> {
     if ('$bytes' in value) return Buffer.from(String(value.$bytes), 'base64');
     return Object.fromEntries(Object.entries(value).map(([name, member]) => [name, untagged(member)]));
   };
-  return untagged(JSON.parse(await readFile(path, 'utf8'))) as Value;
+  const bytes = await readFile(path);
+  return untagged(JSON.parse(String(path.endsWith('.gz') ? gunzipSync(bytes) : bytes))) as Value;
 }

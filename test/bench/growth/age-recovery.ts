@@ -5,16 +5,16 @@ import { readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { BLOCK_BYTES } from '../../../log/keys/run-file.ts';
-import { addDistinctRuns, addLevels, runsPathOf } from '../../support/aged-runs.ts';
+import { addLevels, runsPathOf } from '../../support/aged-runs.ts';
 import { Cleanups, MAIN, until } from '../../support/processes.ts';
-import { releasedVersion } from '../../support/released.ts';
+import { LAST_RELEASE, releasedVersion } from '../../support/released.ts';
 import { figure, markdownTable } from '../markdown-table.ts';
 import { whole } from '../measure.ts';
-import { BASELINE, verdict } from './age.ts';
+import { verdict } from './age.ts';
 import { AgedCluster, ELECTION_TIMEOUT_MS, LEADER, LOG_PAYMENTS, startWithLongTimeout, WAIT_MS } from './age-cluster.ts';
 import { configure } from './age-node.ts';
 
-export const BUILDS = ['0.5.0', 'current'] as const;
+export const BUILDS = ['released', 'current'] as const;
 export const RECOVERY_PARTS = ['vote', 'follower', 'block', 'resume'] as const;
 type Build = (typeof BUILDS)[number];
 type PartName = (typeof RECOVERY_PARTS)[number];
@@ -66,9 +66,9 @@ async function measureCluster(parent: string, { build, records, parts }: Omit<Re
   const results = new Map<PartName, { value: number; keysMB: number }>();
   try {
     console.error(`${build}: writing ${whole(records)} records`);
-    const program = build === 'current' ? MAIN : (await releasedVersion(BASELINE)).main;
+    const program = build === 'current' ? MAIN : (await releasedVersion(LAST_RELEASE)).main;
     const cluster = await AgedCluster.start(cleanups, { directory: join(parent, `${build}-${records}`), program });
-    await cluster.age(records, build === 'current' ? addLevels : addDistinctRuns);
+    await cluster.age(records, addLevels);
     for (const name of parts) {
       await cluster.pay(LOG_PAYMENTS);
       await cluster.compact();

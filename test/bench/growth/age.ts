@@ -1,17 +1,15 @@
-// `make bench-growth ONLY=age PART=node`: what ten times the keys cost one node, in 0.5.0 and in this build, in
-// alternating rounds. A wrong balance or search result makes it exit with 1. A missed goal does not.
+// `make bench-growth ONLY=age PART=node`: what ten times the keys cost one node, in the last release and in this
+// build, in alternating rounds. A wrong balance or search result makes it exit with 1. A missed goal does not.
 import { join } from 'node:path';
 import { RunKeyIndex } from '../../../log/keys/run-key-index.ts';
-import { addFinalRuns, addLevels, createRuns } from '../../support/aged-runs.ts';
+import { addLevels, createRuns } from '../../support/aged-runs.ts';
 import { type CleanupScope, MAIN } from '../../support/processes.ts';
-import { type Released, releasedVersion } from '../../support/released.ts';
+import { LAST_RELEASE, LAST_VERSION, type Released, releasedVersion } from '../../support/released.ts';
 import { figure, markdownTable } from '../markdown-table.ts';
 import { median, whole } from '../measure.ts';
 import { AgedNode, IN_FLIGHT } from './age-node.ts';
 import { releasedIndex, scanCost } from './age-scan.ts';
 
-/** The last release without levels. */
-export const BASELINE = 'e106efe';
 const RESTARTS_MAX = 3;
 
 export interface AgePlan {
@@ -24,7 +22,7 @@ export interface AgePlan {
 }
 
 export async function measureAge(scope: CleanupScope, directory: string, plan: AgePlan): Promise<string> {
-  const released = await releasedVersion(BASELINE);
+  const released = await releasedVersion(LAST_RELEASE);
   const [small, large] = [Math.ceil(plan.records / 10), plan.records];
   // Summaries take 0.75 bytes for each record, so this is a third of what the small index needs.
   const budgetKiB = Math.ceil(small / 4 / 1024);
@@ -32,8 +30,8 @@ export async function measureAge(scope: CleanupScope, directory: string, plan: A
     console.error(`writing ${whole(records)} records for the ${version} version`);
     const program = version === 'old' ? released.main : MAIN;
     const node = await AgedNode.create(scope, { directory: join(directory, `${version}-${records}`), program });
-    await (version === 'old' ? addFinalRuns : addLevels)(node.runsPath, records);
-    if (version === 'new') await node.setKeyMemory(budgetKiB);
+    await addLevels(node.runsPath, records);
+    await node.setKeyMemory(budgetKiB);
     return node;
   };
   const nodes = [await create('old', small), await create('old', large), await create('new', small), await create('new', large)] as const;
@@ -41,7 +39,7 @@ export async function measureAge(scope: CleanupScope, directory: string, plan: A
   const restarts = await alternate(nodes, Math.min(RESTARTS_MAX, plan.rounds), (node) => node.restartRound());
   const rates = await measureRates([nodes[1], nodes[3]], plan);
   const growth = markdownTable([
-    ['', '0.5.0, small', 'large', 'ratio', 'this build, small', 'large', 'ratio', 'goal', 'met'],
+    ['', `${LAST_VERSION}, small`, 'large', 'ratio', 'this build, small', 'large', 'ratio', 'goal', 'met'],
     growthRow('resident memory, MiB', restarts('residentMiB'), 1.2),
     growthRow('CPU time of a restart, s', restarts('cpuSeconds'), 1.5),
     growthRow('blocks that a tag search reads', restarts('searchBlocks'), 1.5),
@@ -65,11 +63,11 @@ async function measureRates(nodes: readonly [old: AgedNode, current: AgedNode], 
   console.error('payments beyond the budget');
   const cold = await measure((node) => node.coldRound(seconds));
   console.error('batches within the budget');
-  await nodes[1].setKeyMemory(Math.ceil(records / 1024) + 1024 ** 2);
+  for (const node of nodes) await node.setKeyMemory(Math.ceil(records / 1024) + 1024 ** 2);
   const batches = await measure((node) => node.batchRound(seconds));
   const coldVerdict = cold('diskBlocks').current >= 1 ? verdict(cold('perSecond').current >= 1000) : 'unknown: warm cache';
   return markdownTable([
-    ['with the large index', '0.5.0, no budget', 'this build', 'ratio', 'goal', 'met'],
+    ['with the large index', LAST_VERSION, 'this build', 'ratio', 'goal', 'met'],
     ['batches within the budget, payments/s', ...batches('perSecond').cells, 'ratio >= 0.95', verdict(batches('perSecond').ratio >= 0.95)],
     ['CPU time of the node for each, µs', ...batches('cpuMicroseconds').cells],
     [`beyond it, cold cache, ${IN_FLIGHT} in flight, payments/s`, ...cold('perSecond').cells, '>= 1,000', coldVerdict],

@@ -1,10 +1,10 @@
-// `make bench-overload`: runs each scenario on this build and on a release, and prints the results beside their goals.
+// `make bench-overload`: runs each scenario on this build and on the last release, and prints the results beside their goals.
 // Every scenario has a new cluster, so that it inherits neither the backlog nor the keys of another.
 import assert from 'node:assert/strict';
 import { parseArgs } from 'node:util';
 import { Ledgerline } from '@ledgerline/client';
 import { Cleanups, MAIN } from '../../support/processes.ts';
-import { releasedVersion } from '../../support/released.ts';
+import { LAST_RELEASE, releasedVersion } from '../../support/released.ts';
 import { markdownTable } from '../markdown-table.ts';
 import { whole } from '../measure.ts';
 import { positive, selection } from '../options.ts';
@@ -17,7 +17,7 @@ const { values } = parseArgs({
     short: { type: 'boolean', default: false },
     readers: { type: 'boolean', default: false },
     only: { type: 'string' },
-    builds: { type: 'string', default: '0.6.0,current' },
+    builds: { type: 'string', default: 'released,current' },
     nodes: { type: 'string', default: '3' },
   },
 });
@@ -26,7 +26,7 @@ const PLAN: Plan = values.short
   : { roundSeconds: 3, loadSeconds: 30, batchSeconds: 4, bulkSeconds: 15, bulkPayments: 6000 };
 /** The capacity is the best rate with these numbers of payments in flight. */
 const IN_FLIGHT = values.short ? [100] : [100, 400, 1000];
-const BUILDS = ['0.6.0', '0.7.0', 'current', 'old-client'] as const;
+const BUILDS = ['released', 'current', 'old-client'] as const;
 const SCENARIOS = {
   steady: { run: steady, goals: { 'failed payments at 1,000 a second': '0' } },
   resend: { run: resend, goals: { 'key reads of a resent batch / those it needs': '<= 1.1' } },
@@ -49,7 +49,7 @@ const nodes = positive(values.nodes, 'NODES');
 
 async function buildOf(name: (typeof BUILDS)[number]): Promise<Build> {
   if (name === 'current') return { main: MAIN, Ledgerline };
-  const released = await releasedVersion(name === '0.7.0' ? '6b5cdc4' : '6f3c8a0');
+  const released = await releasedVersion(LAST_RELEASE);
   return name === 'old-client' ? { ...released, main: MAIN } : released;
 }
 

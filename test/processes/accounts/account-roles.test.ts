@@ -13,7 +13,7 @@ import { tlsFilesOf } from '../../../cmd/testkit/dev-tls.ts';
 import { metricsAddress } from '../../support/alerts.ts';
 import { needs } from '../../support/prerequisites.ts';
 import { Cleanups, commandInProcess, enableMetrics, READY_MS, ready, temporaryDirectory } from '../../support/processes.ts';
-import { releasedVersion } from '../../support/released.ts';
+import { LAST_RELEASE, releasedVersion } from '../../support/released.ts';
 
 const FORBIDDEN = { code: 'FORBIDDEN', outcome: 'none', message: /O=ledgerline-admin/ };
 const MINT = { id: 'mint', asset: 'EUR/2', min: null };
@@ -160,7 +160,7 @@ test('the audit log records which client changed which account, and the released
   );
   assert.equal((await commandInProcess(['audit', 'verify', auditFile])).code, 0);
   await t.test('the previous release verifies the audit log', { skip: needs('the release history') }, async () => {
-    const released = await releasedVersion('3da0ee5');
+    const released = await releasedVersion(LAST_RELEASE);
     await promisify(execFile)(process.execPath, [released.main, 'audit', 'verify', auditFile]);
   });
 });

@@ -10,9 +10,9 @@ import { DevCluster, type DevClusterOptions } from '../../../cmd/testkit/dev-clu
 import { nodeDisk } from '../../../log/disk/node-disk.ts';
 import { ARCHIVE_SOURCE_FILE, readArchiveSource, writeArchiveSource } from '../../../log/identity/archive-source-file.ts';
 import { liftDrill } from '../../support/drill.ts';
-import { has, needs } from '../../support/prerequisites.ts';
+import { needs } from '../../support/prerequisites.ts';
 import { type CleanupScope, Cleanups, command, commandInProcess, MAIN, temporaryDirectory, until } from '../../support/processes.ts';
-import { releasedVersion } from '../../support/released.ts';
+import { LAST_RELEASE, releasedVersion } from '../../support/released.ts';
 import { Payments } from './payments.ts';
 import { displace, MiB, untilArchived, untilEveryNode } from './progress.ts';
 import { startNodes } from './site.ts';
@@ -67,13 +67,6 @@ describe('a cluster whose archive.url has changed', () => {
     directory = await temporaryDirectory(cleanups);
     await writeFile(pathOf('key'), 'ab'.repeat(32));
     original = await prepare(cleanups, 'original', { storage, archive: archiveAt('A'), program: () => released ?? MAIN });
-    if (has('the release history')) {
-      // Only a cluster that 0.2.0 has created can be rolled back to it.
-      released = (await releasedVersion('568f56a')).main;
-      await (await startNodes(cleanups, original)).close();
-      await original.stop();
-      released = undefined;
-    }
     const ledger = await startNodes(cleanups, original);
     payments = await Payments.open(ledger);
     for (let count = 0; count < 2; count++) await payments.pay(ledger);
@@ -96,7 +89,7 @@ describe('a cluster whose archive.url has changed', () => {
     const { gaps, earlierArchives } = JSON.parse(await succeeds(['backup', 'verify', ...words, '-o', 'json']));
     assert.deepEqual([gaps, earlierArchives], [[], [urlOf('A')]]);
     const { ledger } = await recover(context, 'from-archive', { words });
-    assert.equal(await ledger.clusterFormat(), has('the release history') ? 2 : 5);
+    assert.equal(await ledger.clusterFormat(), 5);
   });
 
   test('is restored from an online backup, and again from an online backup of the restored cluster', async (context) => {
@@ -167,10 +160,10 @@ describe('a cluster whose archive.url has changed', () => {
     await until('the archive is found again', async () => (await check()).code === 0);
   });
 
-  test('is rolled back to 0.2.0, which reads both archives and verifies the backup', {
+  test('is rolled back to the last release, which reads both archives and verifies the backup', {
     skip: needs('the release history'),
   }, async (context) => {
-    released = (await releasedVersion('568f56a')).main;
+    released = (await releasedVersion(LAST_RELEASE)).main;
     const verified = await command(['backup', 'verify', pathOf('online')], { program: released });
     assert.equal(verified.code, 0, verified.out + verified.err);
     const ledger = await startNodes(context, original);

@@ -1,5 +1,5 @@
 // A node packs an existing encrypted archive of small chunks without operator action. Reads, `backup verify` and
-// `restore` use the packs, survive their corruption, and the previous release ignores them.
+// `restore` use the packs, and survive their corruption. The last release reads them too.
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { existsSync } from 'node:fs';
@@ -17,7 +17,7 @@ import { metricsAddress } from '../../support/alerts.ts';
 import { liftDrill } from '../../support/drill.ts';
 import { needs } from '../../support/prerequisites.ts';
 import { Cleanups, command, enableMetrics, MAIN, SETTLE_MS, temporaryDirectory, until } from '../../support/processes.ts';
-import { releasedVersion } from '../../support/released.ts';
+import { LAST_RELEASE, releasedVersion } from '../../support/released.ts';
 import { Payments } from './payments.ts';
 import { fill, indexOf, MiB, untilArchived, untilCompacted } from './progress.ts';
 import { startNodes } from './site.ts';
@@ -37,10 +37,10 @@ async function divide({ from, to, key }: { readonly from: string; readonly to: s
   for (const store of [source, target]) store.close();
 }
 
-test('an archive of version 0.3.0 is packed, and both versions restore it', { skip }, async (context) => {
+test('an archive of the last release is packed, and both versions restore it', { skip }, async (context) => {
   const cleanups = new Cleanups();
   context.after(() => cleanups.run());
-  const released = await releasedVersion('f47f8a6');
+  const released = await releasedVersion(LAST_RELEASE);
   const directory = await temporaryDirectory(cleanups);
   const [path, keyFile, key] = [join(directory, 'archive'), join(directory, 'archive.key'), randomBytes(32)];
   const [url, whole] = [pathToFileURL(path).href, pathToFileURL(join(directory, 'whole')).href];

@@ -4,7 +4,7 @@ import { after, describe, test } from 'node:test';
 import { defined } from '../../../consensus/vocabulary/assert.ts';
 import { needs } from '../../support/prerequisites.ts';
 import { type CleanupScope, Cleanups, temporaryDirectory } from '../../support/processes.ts';
-import { releasedVersion } from '../../support/released.ts';
+import { LAST_RELEASE } from '../../support/released.ts';
 import { checkCutOffGateways } from './cut-off.ts';
 import { startDriver } from './driver.ts';
 import { checkFollower, checkFollowerExcerpt } from './follower.ts';
@@ -12,14 +12,14 @@ import type { Language } from './language.ts';
 import { measureMemory, measureRate, startBenchmarkLedger } from './measure.ts';
 import { copySource, install, installReleased } from './run.ts';
 import { runScenario, Violation } from './runner.ts';
-import { REFUSED_ATTEMPTS, REPLACED_ATTEMPTS } from './scenarios/attempts.ts';
+import { REPLACED_ATTEMPTS } from './scenarios/attempts.ts';
 import { FAILOVER_SCENARIOS } from './scenarios/failover.ts';
 import { OUTCOME_SCENARIOS } from './scenarios/outcomes.ts';
 import { READ_SCENARIOS } from './scenarios/reads.ts';
 import { REFUND_SCENARIOS, UNTYPED_REFUNDS } from './scenarios/refunds.ts';
-import { PAID_ELSEWHERE, SERVICE_SCENARIOS } from './scenarios/service.ts';
+import { SERVICE_SCENARIOS } from './scenarios/service.ts';
 import { SOURCE_SCENARIOS } from './scenarios/sources.ts';
-import { NO_RECEIPTS, WRITE_SCENARIOS } from './scenarios/writes.ts';
+import { WRITE_SCENARIOS } from './scenarios/writes.ts';
 import { startSite } from './site.ts';
 
 const SCENARIOS = [
@@ -34,10 +34,6 @@ const SCENARIOS = [
 ];
 /** Most scenarios spend their time waiting for a backoff. */
 const CONCURRENCY = 6;
-/** The first release that has these clients. */
-const FIRST_CLIENTS = 'e106efe';
-/** The last release whose gateway rejects `receipts` and `replaces`. */
-const OLDER_GATEWAY = '6f3c8a0';
 
 /** A resource that is created on first use, and lasts until the end of the enclosing suite or file. */
 function shared<Value>(create: (scope: CleanupScope) => Promise<Value>): () => Promise<Value> {
@@ -57,7 +53,6 @@ export function testConformance(language: Language): void {
   assert.ok(scenarios.length > 0 || includesCutOff, `no scenario matches ${SCENARIO}`);
   describe(`conformance in ${language.name}`, { skip: language.skip }, () => {
     const site = shared(startSite);
-    const olderSite = shared(async (scope) => startSite(scope, (await releasedVersion(OLDER_GATEWAY)).main));
     const project = shared((scope) => install(scope, language));
     for (const client of language.clients) {
       describe(client, { concurrency: CONCURRENCY, skip: (CLIENT ?? client) !== client }, () => {
@@ -68,26 +63,20 @@ export function testConformance(language: Language): void {
             const started = await driver();
             await runScenario(context, await site(), started, scenario);
           });
-          if (scenario === NO_RECEIPTS || scenario === PAID_ELSEWHERE || scenario === REPLACED_ATTEMPTS)
-            test(`${scenario.name}, with an older gateway`, { skip: needs('the release history') }, async (context) => {
-              // The sites use the same prefixes, so they cannot share a driver.
-              const own = startDriver(context, await command());
-              await runScenario(context, await olderSite(), own, scenario === REPLACED_ATTEMPTS ? REFUSED_ATTEMPTS : scenario);
-            });
         }
       });
     }
     const releasedDrivers = shared(async (scope) => {
-      const released = await installReleased(scope, language, FIRST_CLIENTS);
+      const released = await installReleased(scope, language, LAST_RELEASE);
       return Promise.all(language.clients.map((client) => released.driver(client)));
     });
     if (scenarios.includes(UNTYPED_REFUNDS))
-      test(`${UNTYPED_REFUNDS.name}, with the first release`, { skip: needs('the release history') }, async (context) => {
+      test(`${UNTYPED_REFUNDS.name}, with the last release`, { skip: needs('the release history') }, async (context) => {
         for (const command of await releasedDrivers())
-          await runScenario(context, await site(), startDriver(context, [...command, 'original-errors']), UNTYPED_REFUNDS);
+          await runScenario(context, await site(), startDriver(context, command), UNTYPED_REFUNDS);
       });
     if (!includesCutOff) return;
-    test('cut-off-gateways, with this client and its first release', { skip: needs('the release history') }, async (context) => {
+    test('cut-off-gateways, with this client and the last release', { skip: needs('the release history') }, async (context) => {
       const drivers = (await releasedDrivers()).map((command) => startDriver(context, command));
       for (const client of language.clients) drivers.push(startDriver(context, await (await project()).driver(client)));
       await checkCutOffGateways(context, drivers);

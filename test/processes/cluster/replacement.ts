@@ -107,8 +107,6 @@ export interface OperatorOptions {
   readonly killer: Pick<Killer, 'victim'> | undefined;
   readonly random: Random;
   readonly say: (words: string) => void;
-  /** Whether the node runs a release whose shutdown has no deadline, and can hang. */
-  readonly lacksStopDeadline?: (node: string) => boolean;
 }
 
 /** Replaces nodes through the CLI, and waits for each old node to exit. */
@@ -160,11 +158,8 @@ export class Operator {
 
   /** Why the operator must stop a removed node that has not exited, if that is a documented case. */
   async #reasonToStop(node: string): Promise<string | undefined> {
-    const { cluster, lacksStopDeadline } = this.#options;
-    const lines = await linesSinceStart(cluster, node);
-    if (this.#knowsTooFewMembers(lines)) return 'knows fewer than two current members';
-    const isStopping = lines.some(({ msg }) => msg === 'stopping');
-    return isStopping && lacksStopDeadline?.(node) === true ? 'hangs in the shutdown of an old release' : undefined;
+    const lines = await linesSinceStart(this.#options.cluster, node);
+    return this.#knowsTooFewMembers(lines) ? 'knows fewer than two current members' : undefined;
   }
 
   /**

@@ -1,17 +1,31 @@
-// Installs 0.4.0 from its own manifests and manual. Then runs the procedures of docs/operating/kubernetes.md under
+// Installs the last release from its own manifests. Then runs the procedures of docs/operating/kubernetes.md under
 // payments: moves the installation to the chart, and grows its volumes.
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { commandsIn, readPage, yamlIn } from '../../support/page.ts';
 import { Cleanups } from '../../support/processes.ts';
-import { releasedVersion } from '../../support/released.ts';
+import { LAST_RELEASE, releasedVersion } from '../../support/released.ts';
 import { buildImage, buildReleasedImage } from './harness/images.ts';
 import { eventually, isHelm3, Namespace, run } from './harness/namespace.ts';
 import { Payments } from './harness/payments.ts';
 
 const PAGE = 'docs/upgrades/manifests.md';
 const PODS = ['ledgerline-0', 'ledgerline-1', 'ledgerline-2'];
+const secretOf = (name: string, certificate: string): string =>
+  `kubectl create secret generic ${name}-tls --from-file="$certs/ca.crt" \\
+    --from-file=tls.crt="$certs/${certificate}.crt" --from-file=tls.key="$certs/${certificate}.key"`;
+/** The manual no longer teaches a new installation of the manifests. */
+const INSTALLATION = [
+  ...PODS.flatMap((pod) => [`ledgerline certs init ${pod} --san ${pod}.ledgerline --dir "$certs"`, secretOf(pod, pod)]),
+  'kubectl create configmap ledgerline-crl --from-file="$certs/crl.pem"',
+  'kubectl apply -k deploy/kubernetes',
+  'ledgerline certs issue gateway --role admin --san ledgerline-gateway --san localhost --dir "$certs"',
+  secretOf('ledgerline-gateway', 'gateway'),
+  'TOKEN=$(ledgerline gateway token create shop --role writer --tokens "$certs/tokens.txt")',
+  'kubectl create secret generic ledgerline-gateway-tokens --from-file="$certs/tokens.txt"',
+  'kubectl apply -k deploy/kubernetes/gateway',
+];
 const scope = new Cleanups();
 let ns: Namespace;
 let payments: Payments;
@@ -52,17 +66,13 @@ function payThrough(host: string): Promise<string> {
 
 before(async () => {
   ns = await Namespace.create(scope, 'move');
-  await buildReleasedImage('2f08052');
+  await buildReleasedImage(LAST_RELEASE);
   values = { ...yamlIn(PAGE), image: await buildImage('move') };
-  const { directory, main } = await releasedVersion('2f08052');
-  const commandsUnder = (anchor: string) => commandsIn(readPage(join(directory, `source/deploy/README.md#${anchor}`)));
-  const installation = ['kubernetes', 'gateway-on-kubernetes']
-    .map(commandsUnder)
-    .flatMap((commands) => commands.slice(0, commands.findIndex((command) => command.startsWith('kubectl apply')) + 1));
+  const { directory, main } = await releasedVersion(LAST_RELEASE);
   const output = await shell([
     `cd '${directory}/source'`,
     `ledgerline() { '${process.execPath}' '${main}' "$@"; }`,
-    ...installation.filter((command) => !command.startsWith('certs=')).map((command) => command.replace('--role scoped', '--role writer')),
+    ...INSTALLATION,
     'kubectl scale deployment/ledgerline-gateway --replicas=1',
     'printf %s "$TOKEN"',
   ]);

@@ -10,7 +10,7 @@ import { Ledgerline } from '@ledgerline/client';
 import { Agent, fetch } from 'undici';
 import { commandsIn, readPage, yamlIn } from '../../support/page.ts';
 import { Cleanups } from '../../support/processes.ts';
-import { releasedVersion } from '../../support/released.ts';
+import { LAST_RELEASE, releasedVersion } from '../../support/released.ts';
 import { buildImage } from './harness/images.ts';
 import { eventually, Namespace, run, stepsOf } from './harness/namespace.ts';
 import { Payments } from './harness/payments.ts';
@@ -56,7 +56,7 @@ async function order(service: string, key: string): Promise<{ duplicate: boolean
   return JSON.parse(await run('curl', [...flags, ...request, `https://${service}.${ns.name}.svc:7400/v1/transfers`]));
 }
 
-/** Checks the values against the schema and the templates of 0.7.0, also as they are after the reconciliation. */
+/** Checks the values against the schema and the templates of the last release, also as they are after the reconciliation. */
 async function checkReleasedValues(settings: object): Promise<void> {
   await ns.writeValues(settings, 'released.yaml');
   const template = `helm template ledger2 '${released}/deploy/chart' -f released.yaml`;
@@ -85,7 +85,7 @@ async function resubmit(keys: readonly string[], files: typeof tls): Promise<voi
 }
 
 before(async () => {
-  released = `${(await releasedVersion('6b5cdc4')).directory}/source`;
+  released = `${(await releasedVersion(LAST_RELEASE)).directory}/source`;
   [s3, postgres, receiver, stream] = await Promise.all([startS3(scope), startPostgres(scope), startReceiver(scope), startStream(scope)]);
   pool = postgres.server.pool();
   ns = await Namespace.create(scope, 'paused-restore');

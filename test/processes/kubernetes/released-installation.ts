@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import { commandsIn, readPage } from '../../support/page.ts';
 import { Cleanups } from '../../support/processes.ts';
-import { type Release, releasedVersion } from '../../support/released.ts';
+import { releasedVersion, type SupportedRelease } from '../../support/released.ts';
 import { buildImage, buildReleasedImage, type Image } from './harness/images.ts';
 import { Namespace, stepsOf } from './harness/namespace.ts';
 import { Payments } from './harness/payments.ts';
@@ -15,7 +15,7 @@ const TIMEOUT = '--timeout=15m';
 /** `scenario` is the name of the calling scenario, which is also its namespace. It runs the commands of `page`. */
 export async function checkInstallation(
   context: TestContext,
-  { commit, scenario, page }: { readonly commit: Release; readonly scenario: string; readonly page: string },
+  { commit, scenario, page }: { readonly commit: SupportedRelease; readonly scenario: string; readonly page: string },
 ): Promise<void> {
   const scope = new Cleanups();
   context.after(() => scope.run());

@@ -1,8 +1,6 @@
 // The refund columns of a mirror, including those of rows that a release without refunds has written.
 import assert from 'node:assert/strict';
-import { execFile } from 'node:child_process';
 import { after, before, describe, type TestContext, test } from 'node:test';
-import { promisify } from 'node:util';
 import { Ledgerline } from '@ledgerline/client';
 import { memoryLedger } from '@ledgerline/client/testing';
 import { copying, startFixtureNode } from '../../support/fixture-node.ts';
@@ -10,9 +8,8 @@ import { MirrorDatabase, openAccounts, socketUrl } from '../../support/mirror.ts
 import { readPage } from '../../support/page.ts';
 import { TestPostgres } from '../../support/postgres.ts';
 import { needs } from '../../support/prerequisites.ts';
-import { Cleanups, READY_MS, startCluster, temporaryDirectory, until } from '../../support/processes.ts';
+import { Cleanups, READY_MS, startCluster, until } from '../../support/processes.ts';
 import { commitRefunds, postedTransactions } from '../../support/refund-history.ts';
-import { releasedVersion } from '../../support/released.ts';
 
 const DROP_COLUMNS = 'ALTER TABLE ledger.transactions DROP partly_reverses, DROP reinstates, DROP refunded_legs';
 const cleanups = new Cleanups();
@@ -51,37 +48,21 @@ describe('refunds in a mirror', { skip: needs('PostgreSQL') }, () => {
     );
   });
 
-  test('rows of an earlier release are filled after an upgrade and after a rollback', {
-    skip: needs('the release history'),
-  }, async (context) => {
-    await using testing = await memoryLedger({ partitions: 2 });
-    const { ledger } = testing;
-    const [db, { main }] = [await MirrorDatabase.create(postgres), await releasedVersion('e106efe')];
-    const env = {
-      LEDGERLINE_URL: testing.url,
-      LEDGERLINE_DATABASE: db.url,
-      LEDGERLINE_TIMEOUT: '60s',
-      XDG_CONFIG_HOME: await temporaryDirectory(context),
-    };
+  test('rows that a release without refunds wrote are filled after an upgrade', async (context) => {
+    const fixture = 'test/fixtures/release-e106efe/mirror-of-refunds';
+    const { cluster, ledger } = await startFixtureNode(context, copying(fixture));
+    const [db, to] = [await MirrorDatabase.create(postgres), await ledger.committedOffset()];
+    await db.psql(['--file', `${fixture}/mirror.sql`]);
+    const { out } = await db.command(cluster, 'verify --full');
+    assert.match(out, /refunded_legs\n.*differs in decline_reason\n.*next step: an earlier release wrote these rows/s);
     // A row gets another `xmin` if it is written again.
     const payments = () =>
-      db.rows("SELECT xmin, pg_relation_filenode(tableoid) FROM ledger.transactions WHERE key LIKE '_:pay%' ORDER BY key");
-    for (const seed of [1, 2]) {
-      const from = (await ledger.committedOffset({ partition: 1 })) + 1;
-      await commitRefunds(ledger, { seed, steps: 20 });
-      const { offset } = await ledger.accounts().transfer({ key: `small${seed}`, from: 'a', to: 'b', amount: 1n });
-      await assert.rejects(ledger.accounts().reverse({ key: `excess${seed}`, of: `small${seed}`, amount: 2n }), {
-        reason: 'EXCEEDS_ORIGINAL',
-      });
-      await promisify(execFile)(process.execPath, [main, 'mirror', 'run', '--once'], { env });
-      const { out } = await db.command(testing, 'verify --full');
-      assert.match(out, /refunded_legs\n.*differs in decline_reason\n.*next step: an earlier release wrote these rows/s);
-      const earlier = await payments();
-      await commitRefunds(ledger, { seed: seed + 10, steps: 5 });
-      assert.deepEqual(await runOnce(context, db, ledger), [{ event: 'mirror-backfill', partition: 1, from, to: offset + 1 }]);
-      await db.succeeds(testing, 'verify --full');
-      assert.deepEqual([await payments(), await runOnce(context, db, ledger)], [earlier, []]);
-    }
+      db.rows("SELECT xmin, pg_relation_filenode(tableoid) FROM ledger.transactions WHERE key LIKE '1:pay%' ORDER BY key");
+    const earlier = await payments();
+    await commitRefunds(ledger, { seed: 11, steps: 5 });
+    assert.deepEqual(await runOnce(context, db, ledger), [{ event: 'mirror-backfill', partition: 1, from: 1, to }]);
+    await db.succeeds(cluster, 'verify --full');
+    assert.deepEqual([await payments(), await runOnce(context, db, ledger)], [earlier, []]);
   });
 
   test('an upgrade before finalization waits for a running query, and reads nothing again', async (context) => {

@@ -16,7 +16,7 @@ import { blockIn } from '../../support/page.ts';
 import { TestPostgres } from '../../support/postgres.ts';
 import { needs } from '../../support/prerequisites.ts';
 import { Cleanups, exitOf, MAIN, READY_MS, until } from '../../support/processes.ts';
-import { releasedVersion, releasesFrom } from '../../support/released.ts';
+import { LAST_RELEASE, releasedVersion } from '../../support/released.ts';
 import { restorableSite } from '../../support/restorable-site.ts';
 import { writeRandomly } from './random-writes.ts';
 
@@ -301,28 +301,28 @@ describe('rewinding a mirror', { skip: needs('PostgreSQL') }, () => {
     assert.deepEqual(await db.rows('SELECT DISTINCT status FROM ledger.accounts'), [['open']]);
   });
 
-  for (const commit of releasesFrom('2f08052')) {
-    test(`a mirror of ${commit} is rewound, and that release continues it`, { skip: needs('the release history') }, async (context) => {
-      const [{ site, db, equalsRebuild }, { main }] = [await setUp(context), await releasedVersion(commit)];
-      const refundAndMirror = async (key: string): Promise<void> => {
-        await site.ledger.accounts().reverse({ key, of: 'paid', amount: 1n });
-        await runProcess(main, `run --once --url ${site.url} --database ${db.url}`);
-      };
-      await site.ledger.accounts().transfer({ key: 'paid', ...LEG });
-      await site.ledger.accounts().reverse({ key: 'kept', of: 'paid', amount: 1n });
-      const backup = await site.backUp();
-      await refundAndMirror('lost');
-      await site.restore(backup);
-      await db.succeeds(site, REWIND);
-      await refundAndMirror('new');
-      await db.succeeds(site, 'run --once');
-      await equalsRebuild('ledger');
-      assert.deepEqual(await db.rows('SELECT key FROM ledger.lost_transactions'), [['lost']]);
-    });
-  }
+  test('a mirror of the last release is rewound, and that release continues it', {
+    skip: needs('the release history'),
+  }, async (context) => {
+    const [{ site, db, equalsRebuild }, { main }] = [await setUp(context), await releasedVersion(LAST_RELEASE)];
+    const refundAndMirror = async (key: string): Promise<void> => {
+      await site.ledger.accounts().reverse({ key, of: 'paid', amount: 1n });
+      await runProcess(main, `run --once --url ${site.url} --database ${db.url}`);
+    };
+    await site.ledger.accounts().transfer({ key: 'paid', ...LEG });
+    await site.ledger.accounts().reverse({ key: 'kept', of: 'paid', amount: 1n });
+    const backup = await site.backUp();
+    await refundAndMirror('lost');
+    await site.restore(backup);
+    await db.succeeds(site, REWIND);
+    await refundAndMirror('new');
+    await db.succeeds(site, 'run --once');
+    await equalsRebuild('ledger');
+    assert.deepEqual(await db.rows('SELECT key FROM ledger.lost_transactions'), [['lost']]);
+  });
 
-  test('6b5cdc4 and this release rewind the same mirror in turn', { skip: needs('the release history') }, async (context) => {
-    const [{ site, db, equalsRebuild, lose }, { main }] = [await setUp(context), await releasedVersion('6b5cdc4')];
+  test('the last release and this build rewind the same mirror in turn', { skip: needs('the release history') }, async (context) => {
+    const [{ site, db, equalsRebuild, lose }, { main }] = [await setUp(context), await releasedVersion(LAST_RELEASE)];
     for (const [key, program] of Object.entries({ first: main, second: MAIN, third: main })) {
       await lose(() => site.ledger.accounts().transfer({ key, ...LEG }));
       await runProcess(program, `${REWIND} --url ${site.url} --database ${db.url}`);
@@ -330,7 +330,10 @@ describe('rewinding a mirror', { skip: needs('PostgreSQL') }, () => {
     await runProcess(main, `verify --full --url ${site.url} --database ${db.url}`);
     await equalsRebuild('ledger');
     assert.equal(String(await db.rows('SELECT rewind, key FROM ledger.lost_transactions ORDER BY 1')), '1,first,2,second,3,third');
-    assert.equal(String(await db.rows('SELECT rewind, id, balance FROM ledger.lost_accounts ORDER BY 1, 2')), '2,a,-5,2,b,5');
+    assert.equal(
+      String(await db.rows('SELECT rewind, id, balance FROM ledger.lost_accounts ORDER BY 1, 2')),
+      [1, 2, 3].map((rewind) => `${rewind},a,-5,${rewind},b,5`).join(),
+    );
   });
 });
 

@@ -1,5 +1,6 @@
 // The rows of a mirror equal those that the naive model of accounts predicts, for random histories and awkward values,
 // and for the histories of earlier cluster formats. PROPERTY_RUNS and PROPERTY_SEED select more or other histories.
+
 import assert from 'node:assert/strict';
 import { after, before, describe, type TestContext, test } from 'node:test';
 import { Ledgerline, LedgerlineError } from '@ledgerline/client';
@@ -14,13 +15,12 @@ import { collect } from '../../support/account-journal.ts';
 import { AccountModel } from '../../support/account-model.ts';
 import { AccountRequests } from '../../support/account-requests.ts';
 import { liftDrill } from '../../support/drill.ts';
+import { startFormat1Cluster } from '../../support/format-1-cluster.ts';
 import { MirrorDatabase, openAccounts, pay } from '../../support/mirror.ts';
 import { TestPostgres } from '../../support/postgres.ts';
 import { needs } from '../../support/prerequisites.ts';
 import { Cleanups, commandInProcess, READY_MS, temporaryDirectory } from '../../support/processes.ts';
 import { runsOf } from '../../support/property-runs.ts';
-import { releasedVersion } from '../../support/released.ts';
-import { startUpgradedCluster } from '../../support/upgraded-cluster.ts';
 
 const FIRST_SEED = Number(process.env.PROPERTY_SEED ?? 1) * 10_000;
 const CALLS = 400;
@@ -382,8 +382,8 @@ describe('the rows of a mirror', { skip: needs('PostgreSQL') }, () => {
     assert.deepEqual(await db.rows('SELECT count(*) FROM ledger.postings'), [['52000']]);
   });
 
-  test('of cluster format 1 are verified before and after it is finalized', { skip: needs('the release history') }, async (context) => {
-    const { cluster } = await startUpgradedCluster(context, (await releasedVersion('3da0ee5')).main, { nodes: 1 });
+  test('of cluster format 1 are verified before and after it is finalized', async (context) => {
+    const cluster = await startFormat1Cluster(context, { nodes: 1 });
     await using ledger = await connectTo(cluster);
     assert.equal(await ledger.clusterFormat(), 1);
     await ledger.submit({ type: 'early', key: 'early', data: '[1]' });

@@ -6,9 +6,7 @@ import { Ledgerline } from '@ledgerline/client';
 import { parse, stringify } from 'yaml';
 import { type DevAddresses, DevCluster, freePorts } from '../../../cmd/testkit/dev-cluster.ts';
 import { type LoadBalancer, startLoadBalancer } from '../../support/load-balancer.ts';
-import { needs } from '../../support/prerequisites.ts';
 import { Cleanups, commandInProcess, MAIN, makeLeader, READY_MS, ready, temporaryDirectory, until } from '../../support/processes.ts';
-import { releasedVersion } from '../../support/released.ts';
 
 const PARTITIONS = [1, 2];
 
@@ -60,17 +58,4 @@ test('payments continue when the client address of a leader fails, and status an
   blocked.clear();
   await until('n1 can lead again', async () => (await run('transfer-leader', '--to', 'n1', '--partition', '1')).code === 0);
   for (const id of cluster.ids()) assert.doesNotMatch(await cluster.lastLines(id, 10_000), /"event":"(client-refused|connection-limit)/);
-});
-
-test('a node of an earlier release is not probed', { skip: needs('the release history') }, async (t) => {
-  const { main } = await releasedVersion('6f3c8a0');
-  const { proxyOf } = await startProxied(t, (id) => (id === 'n1' ? main : MAIN));
-  const awaitProbes = (): Promise<void> => {
-    const goal = proxyOf('n2').accepted() + 4;
-    return until('n2 is probed', () => proxyOf('n2').accepted() >= goal);
-  };
-  await awaitProbes();
-  const before = proxyOf('n1').accepted();
-  await awaitProbes();
-  assert.equal(proxyOf('n1').accepted(), before);
 });

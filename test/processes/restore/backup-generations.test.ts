@@ -1,48 +1,32 @@
-// A real node compacts its log past the end of a backup. The save keeps the earlier generation and reports the gap, and
-// the released versions can neither misread nor delete what it wrote.
-import assert from 'node:assert/strict';
-import { spawnSync } from 'node:child_process';
-import { readdir, readFile, writeFile } from 'node:fs/promises';
-import { join, resolve } from 'node:path';
-import { test } from 'node:test';
-import { Ledgerline } from '@ledgerline/client';
-import { needs } from '../../support/prerequisites.ts';
-import { commandInProcess, commandsOf, MAIN, temporaryDirectory, until } from '../../support/processes.ts';
-import { RELEASES, releasedVersion } from '../../support/released.ts';
-import { startUpgradedCluster } from '../../support/upgraded-cluster.ts';
+// A real node compacts its log past the end of a backup. The save keeps the earlier generation and reports the gap,
+// also in a backup that an earlier release began.
 
-test('a save after compaction keeps the earlier generation and exits 1 once', {
-  skip: needs('the release history'),
-  timeout: 240_000,
-}, async (context) => {
-  const releases = (await Promise.all(RELEASES.map((commit) => releasedVersion(commit)))).map(({ main }) => main);
-  // The releases restore only backups of format 1.
-  const { cluster } = await startUpgradedCluster(context, releases[0] ?? assert.fail(), { nodes: 1, storage: { retention: 'snapshot' } });
+import assert from 'node:assert/strict';
+import { cp, readdir, writeFile } from 'node:fs/promises';
+import { join, resolve } from 'node:path';
+import { type TestContext, test } from 'node:test';
+import { copying, startFixtureNode } from '../../support/fixture-node.ts';
+import { commandInProcess, commandsOf, temporaryDirectory, until } from '../../support/processes.ts';
+import type { Release } from '../../support/released.ts';
+
+/** Starts on the data of a release, and continues a copy of its backup. Both have one transaction. */
+async function checkGap(context: TestContext, commit: Release): Promise<void> {
+  const fixture = `test/fixtures/release-${commit}`;
+  const { cluster, ledger } = await startFixtureNode(context, copying(fixture, { storage: { retention: 'snapshot' } }));
   const commands = commandsOf(cluster);
   const directory = await temporaryDirectory(context);
-  const run = (main: string, ...args: string[]) => spawnSync(process.execPath, [main, ...args], { encoding: 'utf8' });
-  let restores = 0;
-  const restoredOffset = async (main: string, backup: string): Promise<number> => {
-    const config = join(directory, `${++restores}.yaml`);
-    await writeFile(config, (await readFile(cluster.configFile('n1'), 'utf8')).replace('data: data', `data: data-${restores}`));
-    const { status, stdout, stderr } = run(
-      main,
-      'restore',
-      backup,
-      ...(main === MAIN ? ['--drill'] : []),
-      '--config',
-      config,
-      '-o',
-      'json',
-    );
-    assert.equal(status, 0, stderr);
-    return JSON.parse(stdout).partitions[0].lastOffset;
+  const [own, continued] = [join(directory, 'own'), join(directory, 'continued')];
+  const restoredOffset = async (backup: string): Promise<number> => {
+    const config = join(await temporaryDirectory(context), 'node.yaml');
+    await cp(cluster.configFile('n1'), config);
+    const { code, out, err } = await commandInProcess(['restore', backup, '--drill', '--config', config, '-o', 'json']);
+    assert.equal(code, 0, err);
+    return JSON.parse(out).partitions[0].lastOffset;
   };
 
-  await using ledger = await Ledgerline.connect(cluster.url);
-  await ledger.submit({ type: 'pay.v1', key: 'first', data: 'the first payment' });
-  const backups = [MAIN, ...releases].map((main, at) => ({ main, backup: join(directory, `backup-${at}`) }));
-  for (const { main, backup } of backups) assert.equal(run(main, 'backup', 'save', backup, '--url', cluster.url).status, 0);
+  assert.equal(await ledger.committedOffset(), 1);
+  await commands.json('backup', 'save', own);
+  await cp(join(fixture, 'backup'), continued, { recursive: true });
   // The first segment holds 1 MiB, and a node keeps two snapshots.
   for (let round = 0; round < 2; round++) {
     for (let count = 0; count < 3; count++) await ledger.submit({ type: 'pay.v1', data: 'x'.repeat(600_000) });
@@ -50,26 +34,29 @@ test('a save after compaction keeps the earlier generation and exits 1 once', {
   }
   await until('the log is compacted', async () => (await commands.run('get', '2')).err.includes('COMPACTED'));
 
-  for (const { main, backup } of backups) {
+  for (const backup of [own, continued]) {
     const saved = await commands.run('backup', 'save', backup, '-o', 'json');
     assert.equal(saved.code, 1, saved.err);
     assert.match(saved.err, /HISTORY_GAP/);
     assert.deepEqual(JSON.parse(saved.out).gaps, [{ partition: 1, fromOffset: 2, toOffset: 7 }]);
     assert.equal((await commands.run('backup', 'save', backup)).code, 0);
-    assert.equal(await restoredOffset(main, backup), 7);
-    if (main !== MAIN) assert.match(run(main, 'backup', 'save', backup, '--url', cluster.url).stderr, /FOREIGN_FILE/);
-    assert.equal(await restoredOffset(MAIN, join(backup, 'data-0001')), 1);
+    assert.deepEqual([await restoredOffset(backup), await restoredOffset(join(backup, 'data-0001'))], [7, 1]);
   }
 
-  const earlier = join(directory, 'backup-0', 'data-0001');
+  const earlier = join(own, 'data-0001');
   assert.equal((await commandInProcess(['backup', 'save', join(directory, 'copy'), '--from-data', earlier])).code, 0);
   assert.equal((await commands.run('backup', 'save', earlier)).code, 2, 'a generation is not a backup to save into');
   const segment = (await readdir(join(earlier, 'partition-0001'))).find((name) => name.endsWith('.segment')) ?? assert.fail();
   await writeFile(join(earlier, 'partition-0001', segment), '');
-  const verified = await commandInProcess(['backup', 'verify', join(directory, 'backup-0')]);
+  const verified = await commandInProcess(['backup', 'verify', own]);
   assert.equal(verified.code, 6, verified.out);
   assert.match(verified.out, /data-0001/);
-});
+}
+
+for (const commit of ['5da6cc2', '3da0ee5'] as const)
+  test(`a save after compaction keeps the generation of ${commit}, and exits 1 once`, { timeout: 240_000 }, (context) =>
+    checkGap(context, commit),
+  );
 
 test('restoring an earlier generation warns that its partitions can end at different times', async (context) => {
   const directory = await temporaryDirectory(context);

@@ -11,7 +11,7 @@ import { DevCluster, type DevClusterOptions } from '../../../cmd/testkit/dev-clu
 import { drillUnlessReplacing, liftDrill } from '../../support/drill.ts';
 import { needs } from '../../support/prerequisites.ts';
 import { Cleanups, commandInProcess, READY_MS, ready, startCluster, temporaryDirectory, until } from '../../support/processes.ts';
-import { releasedVersion } from '../../support/released.ts';
+import { LAST_RELEASE, releasedVersion } from '../../support/released.ts';
 import { TestS3 } from '../../support/s3.ts';
 
 type Options = Parameters<typeof commandInProcess>[1];
@@ -109,9 +109,9 @@ for (const [name, options] of Object.entries({
       assert.ok(partitions[at].lastOffset >= offset, `offset ${offset} was acknowledged, and ${partitions[at].lastOffset} restored`);
   });
 
-test('a running node of 0.6.0 stops at the mark', { skip: needs('the release history') }, async (context) => {
+test('a running node of the last release stops at the mark', { skip: needs('the release history') }, async (context) => {
   const { prepare, start, urlOf } = await sitesOf(context);
-  const { main } = await releasedVersion('6f3c8a0');
+  const { main } = await releasedVersion(LAST_RELEASE);
   const old = await prepare('old', { program: () => main });
   const ledger = await start(old);
   await archived(ledger, (await write(ledger, 'first')).offset);

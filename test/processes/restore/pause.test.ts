@@ -1,6 +1,5 @@
 // The pause of real nodes, as commands, gateways and the last release without it see it.
 import assert from 'node:assert/strict';
-import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { Ledgerline } from '@ledgerline/client';
@@ -8,9 +7,8 @@ import { DevCluster, type DevClusterOptions } from '../../../cmd/testkit/dev-clu
 import { collect } from '../../support/account-journal.ts';
 import { startGateway } from '../../support/gateway.ts';
 import { needs } from '../../support/prerequisites.ts';
-import { Cleanups, commandInProcess, commandsOf, MAIN, ready, startCluster, temporaryDirectory, until } from '../../support/processes.ts';
-import { releasedVersion } from '../../support/released.ts';
-import { runProgram } from '../../support/released-programs.ts';
+import { Cleanups, commandInProcess, commandsOf, ready, startCluster, temporaryDirectory, until } from '../../support/processes.ts';
+import { LAST_RELEASE, releasedVersion } from '../../support/released.ts';
 
 const PAUSED = /paused after a restore/;
 const FUND = { from: 'bank', to: 'ann', amount: 10n };
@@ -100,11 +98,10 @@ test('commands and gateways show the pause, and every restore needs its own resu
   );
 });
 
-test('nodes of 0.6.0 refuse a paused cluster, and its clients wait for it', { skip: needs('the release history') }, async (context) => {
-  const old = await releasedVersion('6f3c8a0');
+test('the clients of the last release wait for a paused cluster', { skip: needs('the release history') }, async (context) => {
+  const old = await releasedVersion(LAST_RELEASE);
   const { source, restore } = await worldOf(context);
-  const cluster = await restore(source, { program: (id) => (id === 'n1' ? MAIN : old.main) });
-  assert.match((await runProgram(old.main, 'serve', '--config', cluster.configFile('n1'))).text, /has format 2/);
+  const cluster = await restore(source);
   await started(cluster);
   await using ledger = await old.Ledgerline.connect(cluster.url, { defaultDeadlineMs: 2_000 });
   await using scoped = await old.Ledgerline.connect(cluster.url, {
@@ -115,8 +112,6 @@ test('nodes of 0.6.0 refuse a paused cluster, and its clients wait for it', { sk
   const tailed = collect(scoped.tail({ from: 1, to: 1 }));
   const calls = [ledger.accounts().transfer({ ...FUND, key: 'b' }), ledger.resolve('c'), scoped.accounts().get('ann'), scoped.get(1)];
   await Promise.all(calls.map((call) => assert.rejects(call, { code: 'OVERLOADED', message: PAUSED })));
-  await cluster.startJoining('n2');
-  await until('the node refuses the genesis', async () => /not the canonical text/.test(await readFile(cluster.logFile('n2'), 'utf8')));
   await commandsOf(cluster).json('resume');
   assert.deepEqual([(await waiting).duplicate, (await tailed).length], [false, 1]);
 });

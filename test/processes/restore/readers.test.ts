@@ -1,6 +1,7 @@
 // Cursors, views and consumers across real restores, and every path by which the ancestry reaches a node.
+
 import assert from 'node:assert/strict';
-import { rm } from 'node:fs/promises';
+import { cp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { pathToFileURL } from 'node:url';
@@ -12,11 +13,12 @@ import { sqliteStore } from '@ledgerline/client/sqlite';
 import { DevCluster, type DevClusterOptions } from '../../../cmd/testkit/dev-cluster.ts';
 import { listOf } from '../../support/account-history.ts';
 import { liftDrill } from '../../support/drill.ts';
+import { scopedAs } from '../../support/fixture-checkpoints.ts';
+import { copying, startFixtureNode } from '../../support/fixture-node.ts';
 import { startGateway } from '../../support/gateway.ts';
 import { TestPostgres } from '../../support/postgres.ts';
 import { needs } from '../../support/prerequisites.ts';
-import { Cleanups, command, commandInProcess, MAIN, READY_MS, ready, temporaryDirectory, until } from '../../support/processes.ts';
-import { releasedVersion } from '../../support/released.ts';
+import { Cleanups, commandInProcess, READY_MS, ready, temporaryDirectory, until } from '../../support/processes.ts';
 
 /** Offsets 3 to 12 are one entry, which the recovery target cuts. Partition 2 loses everything. */
 const FORK = 7;
@@ -25,8 +27,8 @@ const TARGET = ['--to', `1:${FORK}`, '--to', '2:0'];
 const LOST = { code: 'OTHER_HISTORY', restoredOffset: FORK };
 const SCOPED = { onBehalfOf: { name: 'shop', role: 'scoped' } } as const;
 
-async function run(words: readonly string[], program?: string): Promise<string> {
-  const { code, out, err } = await (program === undefined ? commandInProcess(words) : command(words, { program }));
+async function run(words: readonly string[]): Promise<string> {
+  const { code, out, err } = await commandInProcess(words);
   assert.equal(code, 0, out + err);
   return out;
 }
@@ -43,16 +45,16 @@ async function site(context: TestContext) {
   context.after(() => scope.run());
   const directory = await temporaryDirectory(scope);
   const path = (name: string) => join(directory, name);
-  const connect = async ({ url }: DevCluster, options = {}, Client = Ledgerline) => {
-    const ledger = await Client.connect(url, { deadlineMs: READY_MS, ...options });
+  const connect = async ({ url }: DevCluster, options = {}) => {
+    const ledger = await Ledgerline.connect(url, { deadlineMs: READY_MS, ...options });
     scope.after(() => ledger.close());
     return ledger;
   };
-  const start = async (name: string, source: readonly string[], options: Partial<DevClusterOptions> & { readonly by?: string } = {}) => {
+  const start = async (name: string, source: readonly string[], options: Partial<DevClusterOptions> = {}) => {
     const cluster = await DevCluster.prepare({ directory: path(name), nodes: 1, partitions: 2, basePort: 0, ...options });
     scope.after(() => cluster.stop('SIGKILL'));
     if (source.length > 0) {
-      await run(['restore', ...source, ...(options.by === undefined ? ['--drill'] : []), '--config', cluster.configFile('n1')], options.by);
+      await run(['restore', ...source, '--drill', '--config', cluster.configFile('n1')]);
       await liftDrill(cluster.dataDirectory('n1'));
     }
     cluster.startNode('n1');
@@ -257,25 +259,16 @@ test('every kind of source passes the ancestry to a second restore', async (cont
   assert.equal(await forksIn((await start('earlier', [url, '--to', '1:5'])).cluster), '5,0 cut; 5,0 cut');
 });
 
-test('0.6.0 ignores the ancestry, and its restores have none', { skip: needs('the release history') }, async (context) => {
-  const { path, connect, start, old } = await site(context);
-  const released = await releasedVersion('6f3c8a0');
-  const url = pathToFileURL(path('archive')).href;
-  let program = MAIN;
-  const { cluster, ledger } = await start('next', [path('backup')], { archive: { url }, program: () => program });
-  for (const target of [path('online'), url]) await run(['backup', 'save', target, '--url', cluster.url]);
-  const options = { name: 'ship', store: memoryStore(), partitions: [1] };
-  const moved = ledger.consume({ ...options, handle() {} });
-  await moved.close();
-  await moved.moveTo({ partition: 1, offset: END });
-  assert.deepEqual(await handledBy(await connect(cluster, {}, released.Ledgerline), options), [END]);
-  for (program of [released.main, MAIN]) {
-    await restart(cluster, 'n1');
-    assert.equal(await forksIn(cluster), program === MAIN ? '13,1' : '');
-  }
-  await run(['backup', 'verify', url], released.main);
-  const legacy = await start('legacy', [path('online')], { by: released.main });
-  assert.equal(await forksIn(legacy.cluster), '');
-  assert.deepEqual(await offsetsAfter(legacy.ledger, await placeOf(old.ledger, END - 1)), [END]);
-  await assert.rejects(offsetsAfter(legacy.scoped, await placeOf(old.scoped, END)), { code: 'OTHER_HISTORY', message: /another cluster/ });
+test('a cluster that 0.6.0 restored has no ancestry, and continues only unscoped cursors', async (context) => {
+  const fixture = 'test/fixtures/release-6f3c8a0';
+  const old = await startFixtureNode(context, copying(fixture));
+  const restored = await startFixtureNode(context, (node) => cp(`${fixture}/restored/data`, node.dataDirectory('n1'), { recursive: true }));
+  const end = await restored.ledger.committedOffset();
+  const offsetsAfter = async (ledger: Ledgerline, after: string) =>
+    (await listOf(ledger.tail({ after, to: end }))).map(({ offset }) => offset);
+  assert.deepEqual(await ancestryOf(restored.ledger), []);
+  assert.deepEqual(await offsetsAfter(restored.ledger, await placeOf(old.ledger, end - 1)), [end]);
+  await using before = await Ledgerline.connect(old.cluster.url, scopedAs('auditor'));
+  await using after = await Ledgerline.connect(restored.cluster.url, scopedAs('auditor'));
+  await assert.rejects(offsetsAfter(after, await placeOf(before, end - 1)), { code: 'OTHER_HISTORY', message: /another cluster/ });
 });

@@ -1,16 +1,18 @@
 // `ledgerline reconcile --apply` with sources that prove less than every commit, with earlier cluster formats, and
-// with nodes of the last release that cannot replay.
+// with nodes of the last release.
+
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import type { Ledgerline } from '@ledgerline/client';
 import { openBackup } from '../../../cmd/restore/source/backup-open.ts';
 import { listOf } from '../../support/account-history.ts';
+import { salvageKilledFixture } from '../../support/fixture-requests.ts';
 import { buy, fund, resultsOf, startSite, sweep } from '../../support/lost-site.ts';
 import { needs } from '../../support/prerequisites.ts';
 import { commandsOf, MAIN, makeLeader, ready, startCluster, temporaryDirectory } from '../../support/processes.ts';
 import { booksOf, connectTo, reconcile, restorePaused, saveBackup } from '../../support/reconciliation.ts';
-import { releasedVersion } from '../../support/released.ts';
+import { LAST_RELEASE, releasedVersion } from '../../support/released.ts';
 
 const LONG = { timeout: 300_000 };
 const RELEASED = { ...LONG, skip: needs('the release history') };
@@ -68,30 +70,15 @@ async function writesOf(ledger: Ledgerline): Promise<unknown[]> {
   return writes;
 }
 
-test('the log of a release without accounts is replayed in cluster format 1', RELEASED, async (context) => {
-  const { main } = await releasedVersion('3da0ee5');
-  const old = await startCluster(context, { nodes: 1, program: () => main });
-  const append = (ledger: Ledgerline, key: string) =>
-    ledger.transact({ type: 'append', key, request: key }, async (decision) => {
-      decision.put('list', `${(await decision.text('list')) ?? ''}${key}`);
-      return key;
-    });
-  const before = await connectTo(context, old, { reconcile: false });
-  for (const key of ['a', 'b', 'c']) await append(before, key);
-  await old.stop();
-  const source = old.dataDirectory('n1');
-  const backup = await saveBackup(old, join(await temporaryDirectory(context), 'backup'), '--from-data', source);
-  const { cluster } = await restorePaused(context, backup, { to: ['1'] });
+test('the log of a release without accounts is replayed in cluster format 1', LONG, async (context) => {
+  const source = await salvageKilledFixture(context, '3da0ee5');
+  const { cluster } = await restorePaused(context, source, { to: ['1'] });
   assert.equal((await reconcile(cluster, source, '--apply', '--yes', '--exclude', 'none')).code, 0);
   const ledger = await connectTo(context, cluster);
-  const { value, receipt } = await append(ledger, 'b');
-  const list = (
-    await ledger.transact({ type: 'read', key: 'read' }, async (decision) => {
-      decision.log('read');
-      return decision.text('list');
-    })
-  ).value;
-  assert.deepEqual([await ledger.clusterFormat(), value, receipt?.duplicate, list], [1, 'b', true, 'abc']);
+  const decision = { key: 'charge.v1:decision', type: 'charge.v1' };
+  const { value, receipt } = await ledger.transact(decision, (again) => again.log('again') && 'again');
+  const state = String(Buffer.from((await ledger.state().get('a')).value ?? ''));
+  assert.deepEqual([await ledger.clusterFormat(), value, receipt?.duplicate, state], [1, 'paid', true, '1']);
 });
 
 for (const format of [2, 3, 4]) {
@@ -115,8 +102,8 @@ for (const format of [2, 3, 4]) {
   });
 }
 
-test('a leader of 0.7.0 refuses the replay, and its nodes answer the retries of one', RELEASED, async (context) => {
-  const { main } = await releasedVersion('6b5cdc4');
+test('nodes of the last release answer the retries of a replay', RELEASED, async (context) => {
+  const { main } = await releasedVersion(LAST_RELEASE);
   const programs = new Map([['n1', main]]);
   const site = await startSite(context, { program: () => main, restored: { nodes: 3, program: (id) => programs.get(id) ?? MAIN } });
   const requests = [
@@ -131,10 +118,6 @@ test('a leader of 0.7.0 refuses the replay, and its nodes answer the retries of 
   for (const request of requests) balances.push((await request()).balances);
   const { source } = await site.lose();
   const { cluster } = site;
-  await makeLeader(cluster, 'n1');
-  assert.match((await site.run('reconcile', source, '--apply')).err, /VERSION_SKEW.*cannot replay/);
-  assert.equal(await site.ledger.committedOffset(), 1);
-
   await makeLeader(cluster, 'n2');
   assert.deepEqual([(await site.replay(source)).code, (await commandsOf(cluster).run('resume')).code], [0, 0]);
   await cluster.kill('n2', 'SIGTERM');

@@ -4,20 +4,18 @@ import assert from 'node:assert/strict';
 import { readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { Ledgerline } from '@ledgerline/client';
+import { freePorts } from '../../../cmd/testkit/dev-cluster.ts';
 import { metricsAddress } from '../../support/alerts.ts';
 import { linesSinceStart } from '../../support/file-damage.ts';
-import { needs } from '../../support/prerequisites.ts';
-import { commandInProcess, enableMetrics, MAIN, READY_MS, ready, startCluster, until } from '../../support/processes.ts';
-import { releasedVersion } from '../../support/released.ts';
+import { copying, startFixtureNode } from '../../support/fixture-node.ts';
+import { commandInProcess, READY_MS, ready, until } from '../../support/processes.ts';
 
-test('named keys survive the migration, a kill, and the rebuilding of a damaged index', {
-  skip: needs('the release history'),
-}, async (context) => {
-  const released = await releasedVersion('3da0ee5');
-  let program = released.main;
-  const cluster = await startCluster(context, { nodes: 1, program: () => program });
-  await using ledger = await Ledgerline.connect(cluster.url, { deadlineMs: READY_MS, defaultDeadlineMs: READY_MS });
+test('named keys survive the migration, a kill, and the rebuilding of a damaged index', async (context) => {
+  // Version 0.1.0 has stored the first 200 keys.
+  const { cluster, ledger } = await startFixtureNode(
+    context,
+    copying('test/fixtures/release-3da0ee5/keys', { metrics: { listen: (await freePorts(1))[0] } }),
+  );
   const index = join(cluster.dataDirectory('n1'), 'key-index');
   const logged = (words: RegExp) =>
     until(`n1 logs ${words}`, async () => words.test(JSON.stringify(await linesSinceStart(cluster, 'n1'))), READY_MS);
@@ -31,11 +29,7 @@ test('named keys survive the migration, a kill, and the rebuilding of a damaged 
     assert.equal(await ledger.committedOffset(), count);
   };
 
-  await submit(200);
-  await cluster.kill('n1', 'SIGTERM');
-  program = MAIN;
-  await enableMetrics(cluster, 'n1');
-  await start();
+  assert.equal(await ledger.committedOffset(), 200);
   await submit(250);
   // No key is stored where the release would miss it. The release ignores the binding and its temporary file.
   const files = (await readdir(join(index, 'runs'))).filter((name) => name !== '0001.binding.tmp');

@@ -18,12 +18,10 @@ import { metricsAddress } from '../../support/alerts.ts';
 import { liftDrill } from '../../support/drill.ts';
 import { countLogged, linesSinceStart } from '../../support/file-damage.ts';
 import { runOptions } from '../../support/key-runs.ts';
-import { needs } from '../../support/prerequisites.ts';
 import {
   Cleanups,
   type ClusterOptions,
   commandInProcess,
-  MAIN,
   READY_MS,
   ready,
   startCluster,
@@ -31,7 +29,6 @@ import {
   until,
   variablesFor,
 } from '../../support/processes.ts';
-import { releasedVersion } from '../../support/released.ts';
 
 const PARTITIONS = [1, 2];
 /** Enough keys that periodic snapshots are thin. */
@@ -260,25 +257,4 @@ test('after the loss of the majority, a survivor with a gap needs the archive or
     await run(['backup', 'save', backup, '--from-data', survivor, '--from-data', other]);
     await checkRestore(backup);
   }
-});
-
-test('before the upgrade is finalized, a late follower can still be rolled back', { skip: needs('the release history') }, async () => {
-  await cleanups.run();
-  const released = await releasedVersion('e106efe');
-  let program = released.main;
-  await startLedger({ program: () => program });
-  await cluster.stop();
-  program = MAIN;
-  for (const id of ['n1', 'n2']) cluster.startNode(id);
-  await pay(100);
-  await compact();
-  cluster.startNode('n3');
-  await checkRetriesOn('n3');
-  await cluster.stop();
-  for (const id of cluster.ids())
-    for (const partition of PARTITIONS)
-      assert.equal((await readManifest(keyRunsOf(id), partition)).transfer, undefined, 'the manifest has version 1');
-  program = released.main;
-  for (const id of cluster.ids()) cluster.startNode(id);
-  await checkRetriesOn('n3');
 });

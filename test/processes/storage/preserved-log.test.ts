@@ -8,10 +8,10 @@ import { parse, stringify } from 'yaml';
 import { DevCluster } from '../../../cmd/testkit/dev-cluster.ts';
 import { needs } from '../../support/prerequisites.ts';
 import { Cleanups, commandInProcess, MAIN, READY_MS, ready, temporaryDirectory, until } from '../../support/processes.ts';
-import { releasedVersion } from '../../support/released.ts';
+import { LAST_RELEASE, releasedVersion } from '../../support/released.ts';
 import { digestsIn } from '../../support/released-programs.ts';
 
-test('a late node preserves the only history, warns until it is removed, and release 0.7.0 starts beside it', {
+test('a late node preserves the only history, warns until it is removed, and the last release starts beside it', {
   skip: needs('the release history'),
 }, async (t) => {
   const cleanups = new Cleanups();
@@ -56,7 +56,7 @@ test('a late node preserves the only history, warns until it is removed, and rel
   assert.ok((await run('doctor', '--config', cluster.configFile('n3'))).out.includes(join(preserved, name)));
 
   const digests = await digestsIn(preserved);
-  for (program of [(await releasedVersion('6b5cdc4')).main, MAIN]) {
+  for (program of [(await releasedVersion(LAST_RELEASE)).main, MAIN]) {
     await cluster.kill('n3', 'SIGTERM');
     await ledger.submit({ type: 'note', data: 'later' });
     cluster.startNode('n3');

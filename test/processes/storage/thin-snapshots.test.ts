@@ -9,7 +9,7 @@ import { Ledgerline } from '@ledgerline/client';
 import type { DevCluster } from '../../../cmd/testkit/dev-cluster.ts';
 import { needs } from '../../support/prerequisites.ts';
 import { Cleanups, commandInProcess, READY_MS, ready, startCluster, temporaryDirectory, until } from '../../support/processes.ts';
-import { RELEASES, releasedVersion } from '../../support/released.ts';
+import { LAST_RELEASE, releasedVersion } from '../../support/released.ts';
 
 /** Enough keys that a complete snapshot is larger than the log between two snapshots, so the newest stays thin. */
 const KEYS = 3_000;
@@ -51,15 +51,13 @@ async function succeeds(...words: string[]): Promise<string> {
   return out;
 }
 
-for (const commit of RELEASES) {
-  test(`the release ${commit} saves a backup from a node with thin snapshots`, { skip: needs('the release history') }, async (context) => {
-    const released = await releasedVersion(commit);
-    const backup = join(await temporaryDirectory(context), 'backup');
-    const env = { PATH: process.env.PATH, LEDGERLINE_URL: cluster.url };
-    await promisify(execFile)(process.execPath, [released.main, 'backup', 'save', backup, '--snapshot'], { env, timeout: READY_MS });
-    assert.match(await succeeds('backup', 'verify', backup), /^sound: /m);
-  });
-}
+test('the last release saves a backup from a node with thin snapshots', { skip: needs('the release history') }, async (context) => {
+  const released = await releasedVersion(LAST_RELEASE);
+  const backup = join(await temporaryDirectory(context), 'backup');
+  const env = { PATH: process.env.PATH, LEDGERLINE_URL: cluster.url };
+  await promisify(execFile)(process.execPath, [released.main, 'backup', 'save', backup, '--snapshot'], { env, timeout: READY_MS });
+  assert.match(await succeeds('backup', 'verify', backup), /^sound: /m);
+});
 
 test('no key commits twice after a restart, or after the key index was deleted', async () => {
   const data = cluster.dataDirectory('n1');

@@ -1,5 +1,5 @@
-// Takes a site of 0.6.0 through restores, a new archive key and a drill, on machines with a real systemd.
-// Release 0.7.0 must accept the site.yaml of each paused restore.
+// Takes a site of the last release through restores, a new archive key and a drill, on machines with a real systemd.
+// That release must accept the site.yaml of each paused restore.
 // `make systemd-test` runs it like site.ts. The steps build on each other.
 
 import assert from 'node:assert/strict';
@@ -13,7 +13,7 @@ import { VERSION } from '../../../rpc/version.ts';
 import type { Deploy } from '../../support/fixture-site.ts';
 import { commandsIn, Page, readPage, yamlIn } from '../../support/page.ts';
 import { SETTLE_MS, until } from '../../support/processes.ts';
-import { releasedDeploy } from '../../support/released.ts';
+import { LAST_RELEASE, LAST_VERSION, releasedDeploy } from '../../support/released.ts';
 import {
   addService,
   apply,
@@ -44,7 +44,6 @@ import {
   underPayments,
 } from './workstation.ts';
 
-const RELEASED = '0.6.0';
 const DRILLS = 'docs/operating/bundle-restore.md#drills';
 const NEW_KEY = `${INSTALL}#replace-the-archive-key`;
 /** The hold outlasts its capture, but not the restore. */
@@ -64,11 +63,11 @@ const PAYMENT = { path: 'transfers', body: { ...CHARGE, amount: '1' } };
 const HOLD = 'pay:hold';
 const REPLAY = new Page(`${RESTORE}#2-reconcile`).next('ssh');
 const UNFINISHED = /no partition was resumed: the reconciliation of partition 1 is unfinished.*ledgerline resume --force/s;
-const released = (await releasedDeploy('6b5cdc4')) as Deploy;
+const released = (await releasedDeploy(LAST_RELEASE)) as Deploy;
 /** The payment that only the two lost disks had. */
 let lastKey = '';
 
-/** Runs `deploy init` of 0.7.0 for NAME.yaml, on a copy of the directory NAME. */
+/** Runs `deploy init` of the last release for NAME.yaml, on a copy of the directory NAME. */
 async function checkReleasedInit(name: 'site' | 'drill'): Promise<void> {
   const copy = mkdtempSync(join(tmpdir(), 'released-site-'));
   const context = { env: {}, signal: new AbortController().signal, isTerminal: false, streams: { out() {}, err() {} } };
@@ -102,21 +101,19 @@ async function resubmit(key: string, { path, body }: { path: string; body: objec
   }
 }
 
-step(`a site of ${RELEASED} is restored with the values of that release, and does not pause`, async () => {
+step(`a site of ${LAST_VERSION} is restored with the values of that release, and does not pause`, async () => {
   await removeSite();
-  await installPackage(RELEASED);
+  await installPackage(LAST_VERSION);
   edit({ ...yamlIn(INSTALL), ...feeds, archive: archiveAt('first') });
-  await shell.run(`PATH="$RIG_DIR/ledgerline-${RELEASED}/bin:$PATH"; ${INIT}`);
+  await shell.run(`PATH="$RIG_DIR/ledgerline-${LAST_VERSION}/bin:$PATH"; ${INIT}`);
   await onAll(INSTALL_ALL);
   await addService();
   await checkFeeds();
   await archiveAll('first');
   await stopSite();
   const restore = { from: 's3://ledgerline/first', fenced: true };
-  edit({ archive: archiveAt('production'), restore: { ...restore, paused: true } });
-  await assert.rejects(apply('restore.sh'), /written by a later version/);
   await installPackage(VERSION);
-  edit({ restore });
+  edit({ archive: archiveAt('production'), restore });
   assert.match(await apply('restore.sh'), /This restore does not pause/);
   await checkPaidOnce();
   edit({ restore: { ...restore, reconciled: true }, publishers: { events: publisher } });

@@ -9,6 +9,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { issue } from '../../../cmd/shared/authority.ts';
 import { VERSION } from '../../../rpc/version.ts';
 import { checkPayment } from '../../support/deployed-gateway.ts';
+import { LAST_VERSION } from '../../support/last-release.ts';
 import { commandsIn, Page, readPage, yamlIn } from '../../support/page.ts';
 import { until } from '../../support/processes.ts';
 
@@ -46,26 +47,24 @@ import {
 } from './workstation.ts';
 
 const ABANDON = 'docs/reference/restore.md#abandon-a-restore';
-/** Its machines have no record of their revocations, so the upgrade must derive one. */
-const RELEASED = '0.5.0';
 const MEMBERS = 'docs/operating/maintenance.md#with-bundles';
 
-const asReleased = (command: string) => shell.run(`PATH="$RIG_DIR/ledgerline-${RELEASED}/bin:$PATH"; ${command}`);
+const asReleased = (command: string) => shell.run(`PATH="$RIG_DIR/ledgerline-${LAST_VERSION}/bin:$PATH"; ${command}`);
 const checkVersion = async (version: string) => assert.match((await healthy()).out, new RegExp(` version ${version}$`, 'm'));
 const refusalOf = async (bundle: string) => (await shell.run(`ssh n1 sudo sh ${bundle}/install.sh`, { exit: 1 })).err;
 
-step(`${RELEASED} installs a site, and revokes a certificate and a token`, async () => {
+step(`${LAST_VERSION} installs a site, and revokes a certificate and a token`, async () => {
   await removeSite();
   offerStore();
-  await installPackage(RELEASED);
-  const keys = Object.assign(yamlIn(INSTALL), { strictLevel: 2 }); // The highest level of that release.
+  await installPackage(LAST_VERSION);
+  const keys = yamlIn(INSTALL);
   edit({ ...keys, archive: { ...keys.archive, url: 's3://ledgerline/released' }, gateway: { machines: ['n1'] } });
   const keep = (name: string) => `${INIT}; cp -r site/n1 ${name}; scp -r ${name} n1:`;
   await asReleased(`${keep('old-crl')}; . site/operator.env; ledgerline certs revoke payments --dir site/certs
     ledgerline gateway token create leaked --role writer; ${keep('old-token')}; ledgerline gateway token revoke leaked; ${INIT}`);
   await onAll(INSTALL_ALL);
   await addService();
-  await checkVersion(RELEASED);
+  await checkVersion(LAST_VERSION);
 });
 
 step('that site is upgraded under payments, and refuses its older bundles', async () => {
@@ -77,9 +76,9 @@ step('that site is upgraded under payments, and refuses its older bundles', asyn
 });
 
 step('the upgrade is rolled back under payments', async () => {
-  await installPackage(RELEASED);
+  await installPackage(LAST_VERSION);
   await underPayments(() => asReleased(INIT).then(() => onAll(INSTALL_ALL)));
-  await checkVersion(RELEASED);
+  await checkVersion(LAST_VERSION);
   await checkPaidOnce();
 });
 

@@ -16,7 +16,7 @@ import { copying, type FixtureNode, restoring, startFixtureNode } from '../../su
 import { checkFormat3History } from '../../support/format-3-history.ts';
 import { checkFormat4History, FORMAT_4_GRANTS } from '../../support/format-4-history.ts';
 import { checkFormat5History, checkRefundsInParts, FORMAT_5_GRANT } from '../../support/format-5-history.ts';
-import { temporaryDirectory } from '../../support/processes.ts';
+import { temporaryDirectory, until } from '../../support/processes.ts';
 import { decodeSubmitRequest } from '../../support/submit-request.ts';
 
 interface Fixture {
@@ -80,6 +80,26 @@ for (const fixture of [...FORMATS, ...Object.values(RELEASES)]) {
     checkNode(fixture, await startFixtureNode(context, restoring(`${path}/backup`))));
 }
 
+test('the archive of version 0.2.0 is verified and restored', async (context) => {
+  const archive = await temporaryDirectory(context);
+  await cp('test/fixtures/release-568f56a/archive', archive, { recursive: true });
+  await checkFormat2History((await startFixtureNode(context, restoring(pathToFileURL(archive).href))).ledger);
+});
+
+// The tools of these releases copied the cluster of 0.8.0, and labelled the copy with their own newest format.
+for (const copy of ['3da0ee5/backup', '568f56a/backup', 'f47f8a6/backup', 'e106efe/backup', 'e106efe/archive']) {
+  test(`a node that is restored from the mislabelled copy ${copy} adopts format 5`, async (context) => {
+    const directory = await temporaryDirectory(context);
+    await cp(`test/fixtures/release-${copy.replace('/', '/later-format/')}`, directory, { recursive: true });
+    const { cluster, ledger } = await startFixtureNode(
+      context,
+      restoring(copy.endsWith('archive') ? pathToFileURL(directory).href : directory),
+    );
+    await until('the node has format 5', async () => (await ledger.clusterFormat()) === 5);
+    await checkAllHistories(ledger, cluster.url);
+  });
+}
+
 /** A payment and, if the fixture has one, a reversal, which the version of the fixture logged. */
 const PAYMENTS = [
   { path: 'test/fixtures/cluster-format-2', of: 'order', amounts: [100n], reversal: 'refund' },
@@ -124,5 +144,19 @@ for (const [version, fixture] of Object.entries(RELEASES)) {
       if (!message.runs?.length) assert.deepEqual(type.decode(Buffer.from(encode(decoded))), message, line);
       else assert.deepEqual(decoded.runs.map(numbersOf), message.runs.map(numbersOf), line);
     }
+  });
+}
+
+for (const kind of ['backup', 'archive']) {
+  test(`a restore of the ${kind} of 0.8.0 to a point between two refunds has only the first`, async (context) => {
+    const [fixture, directory] = ['test/fixtures/release-f702801', await temporaryDirectory(context)];
+    const original = (await startFixtureNode(context, copying(fixture))).ledger.accounts();
+    const to = (await original.transaction('refund:both'))?.offset;
+    await cp(`${fixture}/${kind}`, directory, { recursive: true });
+    const source = kind === 'archive' ? pathToFileURL(directory).href : directory;
+    const accounts = (await startFixtureNode(context, restoring(source, '--to', String(to)))).ledger.accounts();
+    assert.deepEqual((await accounts.transaction('sale:both'))?.reversible, [667n, 21n]);
+    await accounts.reverse({ key: 'refund:listed', of: 'sale:both', amounts: [25n, 0n] });
+    assert.deepEqual((await accounts.transaction('sale:both'))?.reversible, [642n, 21n]);
   });
 }

@@ -1,5 +1,5 @@
-// A ledger keeps every idempotency key through an upgrade and the replacement of a node. The key index of 0.5.0 gains
-// its levels in that upgrade. `make upgrade-keys-test` runs it with ten million keys.
+// A ledger keeps every idempotency key through an upgrade and the replacement of a node.
+// `make upgrade-keys-test` runs it with ten million keys.
 import assert from 'node:assert/strict';
 import { rm } from 'node:fs/promises';
 import { type TestContext, test } from 'node:test';
@@ -8,7 +8,7 @@ import { type Accounts, Ledgerline } from '@ledgerline/client';
 import type { DevCluster, NodeExit } from '../../../cmd/testkit/dev-cluster.ts';
 import { needs } from '../../support/prerequisites.ts';
 import { commandsOf, MAIN, makeLeader, SETTLE_MS, startCluster, until } from '../../support/processes.ts';
-import { LAST_RELEASE, type Release, releasedVersion } from '../../support/released.ts';
+import { LAST_RELEASE, releasedVersion } from '../../support/released.ts';
 
 const KEYS = Number(process.env.LEDGERLINE_UPGRADE_KEYS ?? 40_000);
 /** The log is compacted at any size, so the new node cannot get the old keys by replaying it. */
@@ -93,9 +93,9 @@ async function replaceLostNode(cluster: DevCluster, ledger: Ledgerline): Promise
   await makeLeader(cluster, 'n4');
 }
 
-async function checkUpgrade(context: TestContext, commit: Release): Promise<void> {
+async function checkUpgrade(context: TestContext): Promise<void> {
   const startMs = performance.now();
-  let program = (await releasedVersion(commit)).main;
+  let program = (await releasedVersion(LAST_RELEASE)).main;
   const exits: NodeExit[] = [];
   const cluster = await startCluster(context, { storage: STORAGE, program: () => program, onUnexpectedExit: (exit) => exits.push(exit) });
   await using ledger = await Ledgerline.connect(cluster.url, { deadlineMs: WAIT_MS, defaultDeadlineMs: WAIT_MS });
@@ -135,9 +135,4 @@ async function checkUpgrade(context: TestContext, commit: Release): Promise<void
   report(`recognized ${payments.count} keys`);
 }
 
-for (const commit of ['e106efe', LAST_RELEASE] as const)
-  test(
-    `after an upgrade under load, a new node recognizes all ${KEYS} keys of ${commit}`,
-    { skip: needs('the release history') },
-    (context) => checkUpgrade(context, commit),
-  );
+test(`after an upgrade under load, a new node recognizes all ${KEYS} keys`, { skip: needs('the release history') }, checkUpgrade);

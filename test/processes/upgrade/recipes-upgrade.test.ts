@@ -14,12 +14,10 @@ import * as marketplace from '../../../client-sdk/examples/recipes/marketplace-c
 import * as refunds from '../../../client-sdk/examples/recipes/partial-refund.ts';
 import { markOrder, markPayment, migrate } from '../../../client-sdk/examples/recipes/upgrading.ts';
 import { legacyExample, scopedAdvice } from '../../support/legacy-recipes.ts';
-import { needs } from '../../support/prerequisites.ts';
 import { commandInProcess, commandsOf, startCluster, until } from '../../support/processes.ts';
 import { documentedRights, funded, PREFIX, RUN_AT } from '../../support/recipe-scenarios.ts';
 import { runImporter } from '../../unit/cmd/import/books/run-importer.ts';
 
-const skip = needs('the release history');
 const FUNDS = { 'wallets:alice': 1000_00n, 'sellers:ann': 0n, tax: 0n, fees: 100_00n, alice: 100_00n, shop: 100_00n };
 const MIGRATED = { paidOrders: 1, partlyRefunded: [{ payment: 'part', left: 4_00n }], skipped: [], unverified: 0 };
 const order = (id: string, price = 9_99n) => ({ id, buyer: 'alice', items: [{ seller: 'ann', price }] });
@@ -75,7 +73,7 @@ async function legacyLedger(context: TestContext, role: 'writer' | 'scoped') {
 }
 
 for (const role of ['writer', 'scoped'] as const) {
-  describe(`after the legacy recipes of a ${role} service`, { skip }, () => {
+  describe(`after the legacy recipes of a ${role} service`, () => {
     test('a retry returns its first result, a reused id fails, and neither writes', async (context) => {
       const { admin, prefix, orders, payments, writer } = await legacyLedger(context, role);
       const retry = () => business({ ...marketplace, ...refunds }, orders, payments, prefix);
@@ -170,20 +168,20 @@ for (const role of ['writer', 'scoped'] as const) {
   });
 }
 
-test("the page's command prints what it shows, and the migration refuses a missing prefix", { skip }, async (context) => {
+test("the page's command prints what it shows, and the migration refuses a missing prefix", async (context) => {
   const { testing, writer } = await legacyLedger(context, 'scoped');
   await assert.rejects(migrate(writer), /pass the service's key prefix/);
   const [, command = '', output] = /^\$ node (.*?)\n(.*?)```/ms.exec(readFileSync('docs/upgrades/recipes.md', 'utf8')) ?? assert.fail();
   assert.equal((await promisify(execFile)(process.execPath, command.split(' '), { env: { LEDGERLINE_URL: testing.url } })).stdout, output);
 });
 
-test('the migration reports a payment that a reversal has already overpaid', { skip }, async (context) => {
+test('the migration reports a payment that a reversal has already overpaid', async (context) => {
   const { admin, writer } = await legacyLedger(context, 'writer');
   await admin.reverse({ key: 'support', of: 'payment:part' });
   assert.deepEqual((await migrate(writer)).partlyRefunded, [{ payment: 'part', left: -6_00n }]);
 });
 
-test("a card keeps the day's limit, its holds and the results of its messages", { skip }, async () => {
+test("a card keeps the day's limit, its holds and the results of its messages", async () => {
   await using testing = await memoryLedger({ strict: 3, startTime: RUN_AT });
   const accounts = testing.ledger.accounts();
   await funded({ 'wallets:alice': 500_00n, 'network:other': 0n })(accounts);
@@ -204,7 +202,7 @@ test("a card keeps the day's limit, its holds and the results of its messages", 
   assert.deepEqual([(await accounts.get('wallets:alice'))?.balance, await most('a7')], [480_00n, 5_00n]);
 });
 
-test('the example service repeats its results, captures an earlier hold, and refuses a refunded payment', { skip }, async () => {
+test('the example service repeats its results, captures an earlier hold, and refuses a refunded payment', async () => {
   await using testing = await memoryLedger({ strict: 3 });
   const terms = { from: 'ann', to: 'ben', cents: 10_00n };
   for (const { openPayments } of [await legacyExample<typeof service>('payment-service/payments'), service]) {
@@ -221,7 +219,7 @@ test('the example service repeats its results, captures an earlier hold, and ref
   assert.equal((await testing.ledger.accounts().get('users:ann'))?.balance, 86_00n);
 });
 
-test('a legacy instance of the example service cannot repeat the refund of a new one', { skip }, async () => {
+test('a legacy instance of the example service cannot repeat the refund of a new one', async () => {
   await using testing = await memoryLedger({ strict: 3 });
   const old = await (await legacyExample<typeof service>('payment-service/payments')).openPayments(testing.ledger);
   for (const to of ['ann', 'ben']) await old.deposit(to, { to, cents: 100_00n });
@@ -234,7 +232,7 @@ test('a legacy instance of the example service cannot repeat the refund of a new
   assert.deepEqual(await migrate(testing.ledger), { ...MIGRATED, paidOrders: 0, partlyRefunded: [] });
 });
 
-test('an import warns that the markers are lost, and they can be recreated', { skip }, async (context) => {
+test('an import warns that the markers are lost, and they can be recreated', async (context) => {
   const { testing, writer } = await legacyLedger(context, 'writer');
   await migrate(writer);
   await using copy = await memoryLedger();
@@ -257,7 +255,7 @@ test("a writer can authorise a card, but only an admin can change the card's lim
   assert.equal(await cards.authorise(testing.ledger.accounts(), raised), 90_00n);
 });
 
-test('after compaction, the migration still checks keys, and an import does not guess a duplicate', { skip }, async (context) => {
+test('after compaction, the migration still checks keys, and an import does not guess a duplicate', async (context) => {
   const cluster = await startCluster(context, { storage: { retention: 'snapshot' } });
   await using ledger = await Ledgerline.connect(cluster.url);
   const accounts = ledger.accounts();

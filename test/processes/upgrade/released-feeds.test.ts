@@ -7,14 +7,14 @@ import { type TestContext, test } from 'node:test';
 import { promisify } from 'node:util';
 import { memoryLedger } from '../../../cmd/testkit/index.ts';
 import type { BrokerMessage } from '../../support/brokers/broker.ts';
-import { copying, startFixtureNode } from '../../support/fixture-node.ts';
+import { copying, restoring, startFixtureNode } from '../../support/fixture-node.ts';
 import { publishThrough } from '../../support/fixture-publisher.ts';
 import { commitMarker, deliverThrough, type RecordedDeliveries, WEBHOOKS } from '../../support/fixture-webhooks.ts';
 import { MirrorDatabase } from '../../support/mirror.ts';
 import { TestPostgres } from '../../support/postgres.ts';
 import { NEWER_NODE, needs } from '../../support/prerequisites.ts';
 import { MAIN, READY_MS, temporaryDirectory } from '../../support/processes.ts';
-import { releasedVersion, releasesFrom } from '../../support/released.ts';
+import { LAST_RELEASE, releasedVersion, releasesFrom } from '../../support/released.ts';
 
 async function loadDump(context: TestContext, file: string): Promise<MirrorDatabase> {
   const database = await MirrorDatabase.create(await TestPostgres.start(context));
@@ -85,18 +85,32 @@ for (const commit of releasesFrom('2f08052')) {
     await checkWebhooks(context, { fixture, node: NEWER_NODE, database });
   });
 
-  test(`${commit} continues the webhooks of this build`, { skip: needs('a newer Node.js', 'the release history') }, async (context) => {
-    await using memory = await memoryLedger();
-    const options = { node: NEWER_NODE, url: memory.url, database: join(await temporaryDirectory(context), 'webhooks.db') };
-    await deliverThrough(context, await commitMarker(memory.ledger, 'new'), { ...options, main: MAIN });
-    const [{ main }, offset] = [await releasedVersion(commit), await commitMarker(memory.ledger, 'old')];
-    const deliveries = Object.values(await deliverThrough(context, offset, { ...options, main })).flat();
-    assert.deepEqual(
-      deliveries.map(({ event }) => event.data.offset),
-      [offset, offset],
-    );
+  test(`a mirror of ${commit} is rewound to an earlier point of its backup`, { skip: needs('PostgreSQL') }, async (context) => {
+    const backup = await temporaryDirectory(context);
+    await cp(join(fixture, 'backup'), backup, { recursive: true });
+    const { cluster, ledger } = await startFixtureNode(context, restoring(backup, '--replace', '--to', '3'));
+    const database = await loadDump(context, join(fixture, 'mirror.sql'));
+    const keysIn = (table: string) => database.rows(`SELECT key FROM ledger.${table} WHERE log_offset > 3 ORDER BY log_offset`);
+    const lost = await keysIn('transactions');
+    assert.deepEqual([await ledger.committedOffset(), lost.length > 0], [3, true]);
+    for (const line of ['run --once --rewind', 'verify --full', 'run --once --schema rebuilt']) await database.succeeds(cluster, line);
+    assert.deepEqual([await keysIn('transactions'), await keysIn('lost_transactions')], [[], lost]);
   });
 }
+
+test('the last release continues the webhooks of this build', {
+  skip: needs('a newer Node.js', 'the release history'),
+}, async (context) => {
+  await using memory = await memoryLedger();
+  const options = { node: NEWER_NODE, url: memory.url, database: join(await temporaryDirectory(context), 'webhooks.db') };
+  await deliverThrough(context, await commitMarker(memory.ledger, 'new'), { ...options, main: MAIN });
+  const [{ main }, offset] = [await releasedVersion(LAST_RELEASE), await commitMarker(memory.ledger, 'old')];
+  const deliveries = Object.values(await deliverThrough(context, offset, { ...options, main })).flat();
+  assert.deepEqual(
+    deliveries.map(({ event }) => event.data.offset),
+    [offset, offset],
+  );
+});
 
 /** Omits what depends on the batches: the conditions, and the part of the NATS id after the generation. */
 function comparable(messages: readonly BrokerMessage[]): unknown[] {
@@ -110,7 +124,7 @@ function comparable(messages: readonly BrokerMessage[]): unknown[] {
 for (const commit of releasesFrom('6b5cdc4')) {
   const fixture = `test/fixtures/release-${commit}`;
 
-  test(`a publisher of ${commit} resumes with the same messages, and that release continues it`, {
+  test(`a publisher of ${commit} resumes with the same messages, and the last release continues it`, {
     skip: needs('PostgreSQL', 'NATS', 'the release history'),
   }, async (context) => {
     const { cluster, ledger } = await startFixtureNode(context, copying(fixture));
@@ -118,7 +132,7 @@ for (const commit of releasesFrom('6b5cdc4')) {
     const { messages } = await publishThrough(context, await ledger.committedOffset(), { ...options, main: MAIN });
     assert.deepEqual(comparable(messages), comparable(JSON.parse(await readFile(join(fixture, 'published.json'), 'utf8'))));
 
-    const [{ main }, offset] = [await releasedVersion(commit), await commitMarker(ledger, 'rolled-back')];
+    const [{ main }, offset] = [await releasedVersion(LAST_RELEASE), await commitMarker(ledger, 'rolled-back')];
     const continued = await publishThrough(context, offset, { ...options, main });
     assert.deepEqual(
       continued.messages.map(({ body }) => JSON.parse(body).data.offset),

@@ -1,6 +1,7 @@
-// A rolling upgrade and rollback from a release, under load from old and new clients and kill -9. No acknowledged
+// A rolling upgrade and rollback from the last release, under load from old and new clients and kill -9. No acknowledged
 // transaction is lost or duplicated, and all nodes agree on order, state, snapshots and digests. The cluster is then
 // upgraded again and finalized. `make upgrade-test` runs more rounds, and also replaces nodes.
+
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
@@ -11,23 +12,27 @@ import type { DevCluster } from '../../../cmd/testkit/dev-cluster.ts';
 import { VERSION } from '../../../rpc/version.ts';
 import { Alerts } from '../../support/alerts.ts';
 import { linesLogged } from '../../support/file-damage.ts';
+import { startFormat1Cluster } from '../../support/format-1-cluster.ts';
 import { checkHealthy, checkKeptLogs, checkNamedKeys, checkSnapshots, checkStates, Load, type LoadOptions } from '../../support/load.ts';
 import { OperatorShell } from '../../support/operator-shell.ts';
 import { Page } from '../../support/page.ts';
 import { needs } from '../../support/prerequisites.ts';
 import { disableMetrics, enableMetrics, MAIN, READY_MS, ready, startCluster, temporaryDirectory, until } from '../../support/processes.ts';
-import { type Release, type Released, releasedVersion, releasesFrom } from '../../support/released.ts';
+import { LAST_RELEASE, type Released, releasedVersion } from '../../support/released.ts';
 import { Exits, keptOnFailure, Operator, Reader } from '../cluster/replacement.ts';
 
 /** How long each variant repeats the upgrade and rollback. With 0, it runs once. */
 const SECONDS = Number(process.env.LEDGERLINE_UPGRADE_SECONDS ?? 0);
 const SEED = Number(process.env.LEDGERLINE_UPGRADE_SEED ?? Math.floor(Math.random() * 2 ** 32));
+const NEWEST_FORMAT = 5;
 const NODES = ['n1', 'n2', 'n3'];
 /** Probability that another node is killed while one is switching builds. */
 const KILL_CHANCE = SECONDS > 0 ? 0.5 : 0;
 
 interface Variant {
   readonly name: string;
+  /** The cluster format before the upgrade. */
+  readonly format: 1 | typeof NEWEST_FORMAT;
   readonly storage: Readonly<Record<string, unknown>>;
   readonly load: LoadOptions;
   /** Whether nodes take snapshots continuously and compare their states. Otherwise the test requests one. */
@@ -40,12 +45,14 @@ interface Variant {
  */
 export const SNAPSHOTS: Variant = {
   name: 'snapshots replace the log',
+  format: NEWEST_FORMAT,
   storage: { retention: 'snapshot', snapshotInterval: '512KiB' },
   load: { writers: 3, valueBytes: 100, recordBytes: 16 * 1024, thinkTimeMs: 160 },
   takesSnapshots: true,
 };
 export const EVERYTHING: Variant = {
   name: 'the whole log is kept',
+  format: 1,
   storage: {},
   load: { writers: 3, valueBytes: 100, thinkTimeMs: 20 },
   takesSnapshots: false,
@@ -54,7 +61,7 @@ export const EVERYTHING: Variant = {
 /** Tracks the build of each node. The initial nodes start on the release, and new nodes on either build. */
 class Programs {
   readonly #released: string;
-  readonly #releasedVersion: string | undefined;
+  readonly #releasedVersion: string;
   readonly #random: Random;
   readonly #ofNode: Map<string, string>;
 
@@ -76,7 +83,7 @@ class Programs {
   }
 
   /** The version that `status` should report for this node. */
-  versionOf(node: string): string | undefined {
+  versionOf(node: string): string {
     return this.of(node) === MAIN ? VERSION : this.#releasedVersion;
   }
 }
@@ -86,13 +93,12 @@ interface World {
   readonly variant: Variant;
   readonly cluster: DevCluster;
   readonly programs: Programs;
-  readonly commit: Release;
   readonly released: Released;
   readonly exits: Exits;
   readonly random: Random;
   readonly say: (words: string) => void;
-  /** Runs the page's command. Asserts its exit status, and returns its error output. */
-  readonly finalize: (exit: number) => Promise<string>;
+  /** Runs the page's command. */
+  readonly finalize: () => Promise<void>;
 }
 
 async function restart({ cluster, random }: World, node: string, signal: NodeJS.Signals): Promise<void> {
@@ -143,68 +149,45 @@ async function checkVersions({ programs }: World, ledger: Ledgerline): Promise<v
   });
 }
 
-const WITH_STOP_DEADLINE = releasesFrom('6f3c8a0');
-const WITH_NEWEST_FORMAT = releasesFrom('6f3c8a0');
 /** It needs the newest format. */
 const GRANT = { key: 'grant', name: 'support', keyPrefix: 'support:', reverseKeys: ['pay:'] };
-const ACCOUNT = { id: 'alice', asset: 'EUR/2' };
 /** The load generators use partitions 1 and 2, and check every offset in them. */
 const ACCOUNTS_PARTITION = 3;
 
-/** After a rollback: finalize is refused until every node is upgraded again, and then enables the new features. */
+/** After a rollback, upgrades again and finalizes. The release has the newest format, so a node can still return to it. */
 async function upgradeForGood(world: World, ledger: Ledgerline): Promise<void> {
-  const { cluster, programs, finalize } = world;
-  const hasAccounts = releasesFrom('f47f8a6').includes(world.commit);
-  if (hasAccounts) {
-    // With only nodes of such a release there is nothing to finalize, so one is upgraded first.
-    const [first = ''] = cluster.ids();
-    programs.set(first, MAIN);
-    await restart(world, first, 'SIGTERM');
-    await ready(cluster, { everyNode: true });
-  }
-  assert.match(await finalize(1), /UPGRADE_BLOCKED: .* an earlier version/);
-  await changeAll(world, ledger, MAIN);
+  const { cluster, programs, released, variant, finalize } = world;
   const accounts = ledger.accounts({ partition: ACCOUNTS_PARTITION });
-  const refusal = { code: 'NOT_FINALIZED', hint: /ledgerline upgrade finalize/ };
-  if (!hasAccounts) await assert.rejects(accounts.open(ACCOUNT, { deadlineMs: READY_MS }), refusal);
-  await assert.rejects(accounts.grant(GRANT, { deadlineMs: READY_MS }), refusal);
-  await finalize(0);
-  assert.equal((await accounts.grant(GRANT, { deadlineMs: READY_MS })).duplicate, false);
-  assert.deepEqual((await accounts.open(ACCOUNT, { deadlineMs: READY_MS })).created, [ACCOUNT.id]);
-  await ready(cluster, { everyNode: true });
-}
-
-/** If the release has the newest format, finalizing changes nothing, and a rollback remains possible afterwards. */
-async function upgradeWithinFormat(world: World, ledger: Ledgerline): Promise<void> {
-  const { cluster, programs, released, finalize } = world;
-  const accounts = ledger.accounts({ partition: ACCOUNTS_PARTITION });
-  const format = await ledger.clusterFormat();
-  const { offset } = await accounts.grant(GRANT, { deadlineMs: READY_MS });
+  const grant = () => accounts.grant(GRANT, { deadlineMs: READY_MS });
+  const isFinalized = variant.format === NEWEST_FORMAT;
+  assert.equal(await ledger.clusterFormat(), variant.format);
+  const early = isFinalized ? await grant() : undefined;
   await changeAll(world, ledger, MAIN);
-  assert.equal((await ledger.status()).isUpgradePending, undefined);
-  await finalize(0);
-  assert.equal(await ledger.clusterFormat(), format);
-  const repeated = await accounts.grant(GRANT, { deadlineMs: READY_MS });
-  assert.deepEqual([repeated.duplicate, repeated.offset], [true, offset]);
+  assert.equal((await ledger.status()).isUpgradePending, isFinalized ? undefined : true);
+  if (!isFinalized) await assert.rejects(grant(), { code: 'NOT_FINALIZED', hint: /ledgerline upgrade finalize/ });
+  await finalize();
+  assert.equal(await ledger.clusterFormat(), NEWEST_FORMAT);
+  const { offset } = early ?? (await grant());
   const [first = ''] = cluster.ids();
   for (const program of [released.main, MAIN]) {
     programs.set(first, program);
     await restart(world, first, 'SIGTERM');
     await ready(cluster, { everyNode: true });
     await checkVersions(world, ledger);
+    const repeated = await grant();
+    assert.deepEqual([repeated.duplicate, repeated.offset], [true, offset]);
   }
 }
 
 async function play(world: World): Promise<void> {
-  const { variant, cluster, programs, released, exits, random, say } = world;
+  const { variant, cluster, released, exits, random, say } = world;
   await using ledger = await Ledgerline.connect(cluster.url, { deadlineMs: READY_MS });
   await using old = await released.Ledgerline.connect(cluster.url, { deadlineMs: READY_MS });
   const clients = [ledger, old];
   const loads = clients.map((client, at) => new Load(client, { ...variant.load, partition: at + 1 }));
   // Each client reads what the other one writes.
   const readers = [new Reader(old, 1), new Reader(ledger, 2)];
-  const lacksStopDeadline = (node: string): boolean => programs.of(node) !== MAIN && !WITH_STOP_DEADLINE.includes(world.commit);
-  const operator = new Operator({ cluster, exits, killer: undefined, random, say, lacksStopDeadline });
+  const operator = new Operator({ cluster, exits, killer: undefined, random, say });
   const end = performance.now() + SECONDS * 1_000;
   do {
     for (const to of [MAIN, released.main]) {
@@ -215,7 +198,7 @@ async function play(world: World): Promise<void> {
       for (const load of loads) await load.more(10);
     }
   } while (performance.now() < end);
-  await (WITH_NEWEST_FORMAT.includes(world.commit) ? upgradeWithinFormat : upgradeForGood)(world, ledger);
+  await upgradeForGood(world, ledger);
   for (const load of loads) await load.more(10);
   for (const load of loads) await load.stop();
 
@@ -242,36 +225,28 @@ async function prepareByPage(context: TestContext, cluster: DevCluster, page: Pa
   await shell.run(page.next('ledgerline backup save'), { values: { DIR: join(await temporaryDirectory(context), 'backup') } });
   const finalize = page.next('ledgerline upgrade finalize');
   page.end();
-  return async (exit) => {
+  return async () => {
     // All nodes of the first URL may have been replaced by now.
     const current = await openShell();
-    return (await current.repeat(finalize, { exit })).err;
+    await current.repeat(finalize);
   };
 }
 
-/** Defines the test of one release and variant. It runs the commands of `page`. */
-export function testRollingUpgrade({
-  commit,
-  variant,
-  page,
-}: {
-  readonly commit: Release;
-  readonly variant: Variant;
-  readonly page: string;
-}): void {
+/** Defines the test of one variant. It runs the commands of `page`. */
+export function testRollingUpgrade({ variant, page }: { readonly variant: Variant; readonly page: string }): void {
   const { name } = variant;
   const skip = variant === EVERYTHING && SECONDS === 0 ? 'long form: make upgrade-test' : needs('the release history');
-  test(`where ${name}, a cluster of ${commit} is upgraded, rolled back and upgraded again, and no acknowledged transaction is lost or duplicated`, {
+  test(`where ${name}, a cluster of the last release with format ${variant.format} is upgraded, rolled back and upgraded again, and no acknowledged transaction is lost or duplicated`, {
     skip,
   }, async (context) => {
-    const released = await releasedVersion(commit);
+    const released = await releasedVersion(LAST_RELEASE);
     const say = (words: string): void => context.diagnostic(words);
     say(`seed ${SEED}`);
     const random = new Random(SEED).fork(name);
     const programs = new Programs(released, random.fork('new nodes'));
     const exits = new Exits();
     const { storage } = variant;
-    const cluster = await startCluster(context, {
+    const cluster = await (variant.format === 1 ? startFormat1Cluster : startCluster)(context, {
       nodes: NODES.length,
       partitions: 3,
       storage,
@@ -282,7 +257,7 @@ export function testRollingUpgrade({
       },
     });
     const finalize = await prepareByPage(context, cluster, new Page(page));
-    const world = { context, variant, cluster, programs, commit, released, exits, random, say, finalize };
+    const world = { context, variant, cluster, programs, released, exits, random, say, finalize };
     await keptOnFailure(context, cluster, () => play(world));
   });
 }

@@ -10,9 +10,10 @@ import { revoke } from '../../../cmd/shared/authority.ts';
 import { type Deploy, FixtureSite, KEY_MATERIAL } from '../../support/fixture-site.ts';
 import { needs } from '../../support/prerequisites.ts';
 import { temporaryDirectory } from '../../support/processes.ts';
-import { releasedDeploy, releasesFrom } from '../../support/released.ts';
+import { LAST_RELEASE, releasedDeploy, releasesFrom } from '../../support/released.ts';
 
 const CURRENT = { runInit, runInstall, runRestore };
+const CA = 'etc/ledgerline/ca.crt';
 const ROLLING_RESTART = [
   'can-stop',
   'ledgerline.service',
@@ -31,14 +32,21 @@ async function runningSite(context: TestContext, deploy: Deploy): Promise<Fixtur
   return site;
 }
 
+async function keysOf(site: FixtureSite): Promise<unknown[]> {
+  const keys = (await site.files()).filter(([name]) => KEY_MATERIAL.test(name) && !name.endsWith('revocations.pem'));
+  assert.ok(keys.length > 0);
+  return keys;
+}
+
 for (const commit of releasesFrom('e106efe')) {
-  test(`the bundle of ${commit} is installed, and its site keeps its fixed settings`, async (context) => {
+  test(`the bundle of ${commit} is installed, and its site keeps its keys and its fixed settings`, async (context) => {
     const site = await runningSite(context, CURRENT);
     await site.load(`test/fixtures/release-${commit}/deploy`);
     if (!(await readFile(site.path('books.url'), 'utf8')).includes('sslmode'))
       for (const step of ['install', 'init'] as const) await assert.rejects(site[step](CURRENT), /has a remote host and no sslmode/);
     await site.addSslMode();
     assert.deepEqual(await site.install(CURRENT), ROLLING_RESTART);
+    const keys = await keysOf(site);
 
     const text = await readFile(site.path('site.yaml'), 'utf8');
     await writeFile(site.path('site.yaml'), text.replace('partitions: 2', 'partitions: 3'));
@@ -46,52 +54,74 @@ for (const commit of releasesFrom('e106efe')) {
     await writeFile(site.path('site.yaml'), text);
     await site.init(CURRENT);
     await site.install(CURRENT);
+    assert.deepEqual(await keysOf(site), keys);
   });
+}
 
-  test(`a site of ${commit} keeps its keys through an upgrade and a rollback`, { skip: needs('the release history') }, async (context) => {
-    const released = (await releasedDeploy(commit)) as Deploy;
-    const site = await runningSite(context, released);
-    // The default lifetime is longer than in 0.5.0, and would renew the certificates.
-    if (commit === 'e106efe') await appendFile(site.path('site.yaml'), 'tls: { days: 90 }\n');
-    const keys = async () => (await site.files()).filter(([name]) => KEY_MATERIAL.test(name) && !name.endsWith('revocations.pem'));
-    const before = await keys();
-    assert.ok(before.length > 0);
-    for (const deploy of [CURRENT, released]) {
-      await site.init(deploy);
-      assert.deepEqual(await site.install(deploy), ROLLING_RESTART);
-      assert.deepEqual(await keys(), before);
-    }
-  });
-
-  test(`a machine of ${commit} keeps its revocations, before and after an upgrade`, {
-    skip: needs('the release history'),
-  }, async (context) => {
-    const released = (await releasedDeploy(commit)) as Deploy;
-    const site = await runningSite(context, released);
+// The fixture has the public files of a machine whose site has revoked a certificate and the token `b`, and of two
+// bundles from before that.
+for (const commit of ['e106efe', '6f3c8a0', '6b5cdc4']) {
+  test(`a machine of ${commit} keeps its revocations, before and after an upgrade`, async (context) => {
+    const site = await runningSite(context, CURRENT);
+    await site.load(`test/fixtures/release-${commit}/revoked`);
     const copy = (from: string, to: string) => cp(site.path(from), site.path(to), { recursive: true });
-    const setTokens = async (...names: string[]) => {
-      const lines = names.map((name) => `${name} writer sha256:${name.repeat(64)} 2020-01-01T00:00:00Z\n`);
-      await writeFile(site.path('site/secrets/tokens.txt'), lines.join(''));
-      await site.init(released);
-    };
-    await copy('site/n1', 'certificates');
-    await revoke(site.path('site/certs'), ['payments']);
-    await setTokens('a', 'b');
-    await copy('site/n1', 'tokens');
-    await setTokens('a');
-    await site.install(released);
     for (const _ of ['before', 'after']) {
       await copy('site/n1', 'latest');
       await copy('certificates', 'site/n1');
+      // The fixture lacks the keys, so the machine has the fixture's CA only for this check.
+      await copy(`certificates/${CA}`, `root/${CA}`);
       await assert.rejects(site.install(CURRENT), /lacks revocations/);
+      await copy(`latest/${CA}`, `root/${CA}`);
+      await copy('latest', 'site/n1');
       await copy('tokens', 'site/n1');
       await assert.rejects(site.install(CURRENT), /revoked on this machine: b$/);
       await copy('latest', 'site/n1');
-      await site.init(CURRENT);
       await site.install(CURRENT);
     }
   });
 }
+
+test('a site of the last release keeps its keys through an upgrade and a rollback', {
+  skip: needs('the release history'),
+}, async (context) => {
+  const released = (await releasedDeploy(LAST_RELEASE)) as Deploy;
+  const site = await runningSite(context, released);
+  const before = await keysOf(site);
+  for (const deploy of [CURRENT, released]) {
+    await site.init(deploy);
+    assert.deepEqual(await site.install(deploy), ROLLING_RESTART);
+    assert.deepEqual(await keysOf(site), before);
+  }
+});
+
+test('a machine of the last release keeps its revocations, before and after an upgrade', {
+  skip: needs('the release history'),
+}, async (context) => {
+  const released = (await releasedDeploy(LAST_RELEASE)) as Deploy;
+  const site = await runningSite(context, released);
+  const copy = (from: string, to: string) => cp(site.path(from), site.path(to), { recursive: true });
+  const setTokens = async (...names: string[]) => {
+    const lines = names.map((name) => `${name} writer sha256:${name.repeat(64)} 2020-01-01T00:00:00Z\n`);
+    await writeFile(site.path('site/secrets/tokens.txt'), lines.join(''));
+    await site.init(released);
+  };
+  await copy('site/n1', 'certificates');
+  await revoke(site.path('site/certs'), ['payments']);
+  await setTokens('a', 'b');
+  await copy('site/n1', 'tokens');
+  await setTokens('a');
+  await site.install(released);
+  for (const _ of ['before', 'after']) {
+    await copy('site/n1', 'latest');
+    await copy('certificates', 'site/n1');
+    await assert.rejects(site.install(CURRENT), /lacks revocations/);
+    await copy('tokens', 'site/n1');
+    await assert.rejects(site.install(CURRENT), /revoked on this machine: b$/);
+    await copy('latest', 'site/n1');
+    await site.init(CURRENT);
+    await site.install(CURRENT);
+  }
+});
 
 for (const commit of releasesFrom('6b5cdc4')) {
   test(`the paused restore of a site of ${commit} is resumed only once it is reconciled`, async (context) => {

@@ -80,7 +80,7 @@ def deserialize(text):
 def outcome(result):
     if isinstance(result, LedgerlineError):
         serialized = json.dumps([type(result).__name__, pickle.loads(pickle.dumps(result)).args])
-        error = result if "original-errors" in sys.argv else deserialize(serialized)
+        error = deserialize(serialized)
         names = ("key", "partition", "code", "hint", "reason", "offset", "retryable")
         fields = {name: getattr(error, name, None) for name in names} | {"serialized": serialized}
         fields["paidKey"] = getattr(error, "paid_key", None)

@@ -16,10 +16,3 @@ export const REPLACED_ATTEMPTS: Scenario = {
     },
   ],
 };
-
-/** For a gateway without the field. The client must not repeat the request without it. */
-export const REFUSED_ATTEMPTS: Scenario = {
-  name: 'refused-attempts',
-  steps: [{ ...attempt('@2', ['@1']), attemptsMax: 1, error: { kind: 'Unsettled', code: 'INVALID', text: /replaces/, retryable: false } }],
-  postings: 0,
-};

@@ -2,7 +2,7 @@
 import { chmod, cp, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { type Release, releasedVersion } from '../../../support/released.ts';
+import { releasedVersion, type SupportedRelease } from '../../../support/released.ts';
 import { run } from './namespace.ts';
 
 /** The `image` value of the chart. */
@@ -17,8 +17,8 @@ export function buildImage(tag: string): Promise<Image> {
 }
 
 /** The image of a release. It has the installed dependencies and SDK, and no console. */
-export async function buildReleasedImage(commit: Release): Promise<Image> {
-  const { directory, version = commit } = await releasedVersion(commit);
+export async function buildReleasedImage(commit: SupportedRelease): Promise<Image> {
+  const { directory, version } = await releasedVersion(commit);
   return assemble({ source: join(directory, 'source'), bundles: directory, tag: version });
 }
 

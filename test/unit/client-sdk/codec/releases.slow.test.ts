@@ -1,4 +1,4 @@
-// This build reads and writes the same bytes as the codec of each release. The messages are generated from the
+// This build reads and writes the same bytes as the codec of the last release. The messages are generated from the
 // release's own client.proto with a fixed seed, and include invalid ones.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -10,26 +10,15 @@ import * as submitCodec from '../../../../rpc/protocol/submit-codec.ts';
 import { SubmitOneResponder, submitRequestOf } from '../../../../rpc/protocol/submit-one-codec.ts';
 import * as tailCodec from '../../../../rpc/protocol/tail-codec.ts';
 import { needs } from '../../../support/prerequisites.ts';
-import { ALL_RELEASES, LAST_RELEASE, releasedProtocol } from '../../../support/released.ts';
+import { LAST_RELEASE, releasedProtocol } from '../../../support/released.ts';
 import { decodeSubmitRequest } from '../../../support/submit-request.ts';
 import { bytes, key, maybe, record, text, transaction, uint, uint32 } from './arbitraries.ts';
 
 const current = { ...protocol, ...submitCodec, ...tailCodec, decodeSubmitRequest };
 const SAMPLES = { seed: 1, numRuns: 150 };
 type Fields = Readonly<Record<string, unknown>>;
-const REFUND_FIELDS = { reverseKeys: [], partlyReverses: [], reinstates: [], reversible: [], reversalOffsets: [] };
-/**
- * These releases must decode the same values as this build, apart from the listed fields, which they lack. Each field
- * has the value that this build decodes if it is not set.
- */
-const ADDED_FIELDS: Readonly<Record<string, Fields>> = {
-  f47f8a6: { readTags: [], readKeys: [], holdsMax: undefined, ...REFUND_FIELDS },
-  '2f08052': REFUND_FIELDS,
-  e106efe: REFUND_FIELDS,
-  '6f3c8a0': {},
-  '6b5cdc4': {},
-  [LAST_RELEASE]: {},
-};
+/** The fields that the last release lacks, each with the value that this build decodes if it is not set. */
+const ADDED_FIELDS: Fields = {};
 
 /** Deletes the added fields from a decoded value, unless they are set, which no message of a release can cause. */
 function deleteAddedFields<T>(value: T, added: Fields): T {
@@ -77,51 +66,47 @@ function attempt(codec: object, name: string, input: unknown): { readonly value?
   }
 }
 
-function compareMessage(commit: string, codecs: { readonly own: object; readonly released: object }, type: protobuf.Type): void {
+function compareMessage(codecs: { readonly own: object; readonly released: object }, type: protobuf.Type): void {
   const { own, released } = codecs;
   const name = /^(Take|List|Verify)Snapshots?Request$/.test(type.name) ? 'PartitionRequest' : type.name;
   const [encode, decode] = [`encode${name}`, `decode${name}`];
-  const added = ADDED_FIELDS[commit];
   let compared = 0;
   for (const fields of fc.sample(messagesOf(type), SAMPLES)) {
     const input = Buffer.from(type.encode(fields).finish());
     const theirs = attempt(released, decode, input);
-    if (added !== undefined) assert.deepEqual(deleteAddedFields(attempt(own, decode, input), added), theirs, `${name} decodes differently`);
+    assert.deepEqual(deleteAddedFields(attempt(own, decode, input), ADDED_FIELDS), theirs, `${name} decodes differently`);
     if (theirs.error !== undefined) continue;
     const sent = call(released, encode, theirs.value);
     const resent = call(own, encode, call(own, decode, sent));
     assert.deepEqual(call(released, decode, resent), call(released, decode, sent), `${name} is read differently`);
-    // This build fills in the fields of Describe that versions before 0.1.0 do not have.
-    if (name !== 'DescribeResponse' || commit !== ALL_RELEASES[0]) assert.deepEqual(resent, sent, `${name} has other bytes`);
+    assert.deepEqual(resent, sent, `${name} has other bytes`);
     compared++;
   }
   assert.ok(compared >= 5, `${name} has only ${compared} valid samples`);
 }
 
-for (const commit of ALL_RELEASES) {
-  test(`every message has the same bytes as in ${commit}`, { skip: needs('the release history') }, async () => {
-    const released = await releasedProtocol(commit);
-    const { root } = protobuf.parse(released.proto);
-    // A node translates SubmitOne to the messages of Submit. The next two tests compare the translation.
-    const methods = root
-      .resolveAll()
-      .lookupService('Ledger')
-      .methodsArray.filter(({ name }) => name !== 'SubmitOne');
-    for (const name of methods.flatMap((method) => [method.requestType, method.responseType]))
-      compareMessage(commit, { own: current, released: released.codec }, root.lookupType(name));
-    for (const fields of fc.sample(transaction, SAMPLES))
-      assert.deepEqual(current.encodeTransaction(fields), call(released.codec, 'encodeTransaction', fields));
-  });
-}
+test('every message has the same bytes as in the last release', { skip: needs('the release history') }, async () => {
+  const released = await releasedProtocol(LAST_RELEASE);
+  const { root } = protobuf.parse(released.proto);
+  // A node translates SubmitOne to the messages of Submit. The next two tests compare the translation.
+  const methods = root
+    .resolveAll()
+    .lookupService('Ledger')
+    .methodsArray.filter(({ name }) => name !== 'SubmitOne');
+  for (const name of methods.flatMap((method) => [method.requestType, method.responseType]))
+    compareMessage({ own: current, released: released.codec }, root.lookupType(name));
+  for (const fields of fc.sample(transaction, SAMPLES))
+    assert.deepEqual(current.encodeTransaction(fields), call(released.codec, 'encodeTransaction', fields));
+});
 
-/** The codec of the release that introduced SubmitOne, and encoded samples of one of its messages. */
+/** The codec of the last release, and encoded samples of one of its messages. */
 async function submitOneSamples(name: string): Promise<{ readonly codec: object; readonly inputs: readonly Buffer[] }> {
-  const { codec, proto } = await releasedProtocol('568f56a');
+  const { codec, proto } = await releasedProtocol(LAST_RELEASE);
   const type = protobuf.parse(proto).root.resolveAll().lookupType(name);
   return { codec, inputs: fc.sample(messagesOf(type), SAMPLES).map((fields) => Buffer.from(type.encode(fields).finish())) };
 }
 
-test('a SubmitOneRequest becomes the same SubmitRequest as in 568f56a', { skip: needs('the release history') }, async () => {
+test('a SubmitOneRequest becomes the same SubmitRequest as in the last release', { skip: needs('the release history') }, async () => {
   const { codec, inputs } = await submitOneSamples('SubmitOneRequest');
   const translate = (side: object) => inputs.map((input) => attempt(side, 'submitRequestOf', input));
   const theirs = translate(codec);
@@ -129,7 +114,7 @@ test('a SubmitOneRequest becomes the same SubmitRequest as in 568f56a', { skip: 
   assert.deepEqual(new Set(theirs.map(({ error }) => error)), new Set([undefined, 'WireError']));
 });
 
-test('SubmitResponses become the same SubmitOneResponses as in 568f56a', { skip: needs('the release history') }, async () => {
+test('SubmitResponses become the same SubmitOneResponses as in the last release', { skip: needs('the release history') }, async () => {
   const { codec, inputs } = await submitOneSamples('SubmitResponse');
   // The input is the node's own output, so it is always valid.
   const valid = inputs.filter((input) => attempt(codec, 'decodeSubmitResponse', input).error === undefined);
@@ -158,10 +143,10 @@ const operation: fc.Arbitrary<protocol.WireAccountOperation> = fc.oneof(
   record({ kind: kind('reverse'), of: key }),
 );
 
-test('transactions with account operations have the same bytes as in the release that introduced them', {
+test('transactions with account operations have the same bytes as in the last release', {
   skip: needs('the release history'),
 }, async () => {
-  const released = await releasedProtocol('568f56a');
+  const released = await releasedProtocol(LAST_RELEASE);
   for (const [fields, accountOperations] of fc.sample(
     fc.tuple(transaction, fc.array(operation, { minLength: 1, maxLength: 4 })),
     SAMPLES,
@@ -184,5 +169,5 @@ test('a planted difference in an encoder is detected', { skip: needs('the releas
   const encodeDigestAtRequest = (request: protocol.DigestAtRequest) =>
     Buffer.concat([current.encodeDigestAtRequest(request), Buffer.of(0x78, 0)]);
   const own = { ...current, encodeDigestAtRequest };
-  assert.throws(() => compareMessage(LAST_RELEASE, { own, released: released.codec }, type), /DigestAtRequest has other bytes/);
+  assert.throws(() => compareMessage({ own, released: released.codec }, type), /DigestAtRequest has other bytes/);
 });

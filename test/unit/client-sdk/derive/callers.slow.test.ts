@@ -278,20 +278,26 @@ test('the record of a caller has a fixed format, and a later version is refused'
   await assert.rejects(world.consume(ann).ended, { message: /later version/ });
 });
 
-test('checkpoints of 0.4.0 adopt their first caller, whose record 0.4.0 then ignores and keeps', {
-  skip: needs('the release history'),
-}, async (t) => {
+test('checkpoints without a caller, as 0.4.0 wrote them, adopt their first one', async (t) => {
   collectWarnings(t);
   await using world = await setUp();
-  const { as, view, consume, pay, testing } = world;
-  const released = await releasedVersion('2f08052');
-  await using old = await released.Ledgerline.connect(testing.url, { onBehalfOf: { name: 'ann', role: 'scoped' } });
-  await consume(old).drain();
-  for (const [at, client] of [old, await as('ann'), old].entries()) {
+  const { as, view, consume, pay, store } = world;
+  const follow = async (paid: bigint): Promise<void> => {
+    const client = await as('ann');
     await pay('ann', 1n);
     await using one = view(client);
-    assert.deepEqual([await one.rows(), await consume(client).drain()], [{ ann: 901n + BigInt(at) }, [1n]]);
-  }
+    assert.deepEqual([await one.rows(), (await consume(client).drain()).at(-1)], [{ ann: paid }, 1n]);
+  };
+  await follow(901n);
+  let removed = 0;
+  for (const space of await store.spaces(''))
+    await store.write(space, async (_, records) => {
+      const keys = [...(await records.list('')).keys()].filter((key) => key.includes('caller/'));
+      for (const key of keys) await records.set(key, undefined);
+      removed += keys.length;
+    });
+  assert.equal(removed, 2);
+  await follow(902n);
   await assert.rejects(view(await as('bob')).rows(), REFUSED);
   await assert.rejects(consume(await as('bob')).ended, REFUSED);
 });

@@ -10,7 +10,7 @@ import { Builds } from '#client-sdk/dist/src/derive/view/builds.js';
 import { openerOf } from '#client-sdk/dist/src/stores/sqlite-library.js';
 import { needs } from '../../../support/prerequisites.ts';
 import { temporaryDirectory } from '../../../support/processes.ts';
-import { releasedVersion, releasesFrom } from '../../../support/released.ts';
+import { LAST_RELEASE, releasedVersion } from '../../../support/released.ts';
 import { eachWithCluster, type SdkWorld } from '../../../support/sdk-world.ts';
 
 const PROGRESS = '{"v":1,"cluster":"other","partitions":{}}';
@@ -63,17 +63,16 @@ describe('a view among foreign spaces', () => {
     assert.deepEqual([...(await store.read('books_1', (_, records) => records.list('')))], [['mirror', '{}']]);
   });
 
-  for (const commit of releasesFrom('2f08052'))
-    test(`${commit} reads and keeps a record with skipped numbers`, { skip: needs('the release history') }, async () => {
-      const store = memoryStore();
-      await create(store, { books_1: {} });
-      await buildTwice(store);
-      await using released = await (await releasedVersion(commit)).Ledgerline.connect(world.cluster.url);
-      await using view = released.view({ name: 'books', store, clear: () => {}, apply: () => {} });
-      await view.rebuild();
-      const { serving, skipped } = (await new Builds({ store, name: 'books', types: undefined }).record()) ?? {};
-      assert.deepEqual([serving, skipped], [4, [1]]);
-    });
+  test('the last release reads and keeps a record with skipped numbers', { skip: needs('the release history') }, async () => {
+    const store = memoryStore();
+    await create(store, { books_1: {} });
+    await buildTwice(store);
+    await using released = await (await releasedVersion(LAST_RELEASE)).Ledgerline.connect(world.cluster.url);
+    await using view = released.view({ name: 'books', store, clear: () => {}, apply: () => {} });
+    await view.rebuild();
+    const { serving, skipped } = (await new Builds({ store, name: 'books', types: undefined }).record()) ?? {};
+    assert.deepEqual([serving, skipped], [4, [1]]);
+  });
 
   test('continues its first build if only its record is lost', async () => {
     const store = memoryStore();

@@ -6,7 +6,7 @@ import { Ledgerline, type Store, type View, type ViewOptions } from '@ledgerline
 import { type MemoryTable, memoryStore } from '@ledgerline/client/memory';
 import { assertTimesOut } from '../../../support/deadline-error.ts';
 import { needs } from '../../../support/prerequisites.ts';
-import { releasedVersion } from '../../../support/released.ts';
+import { LAST_RELEASE, releasedVersion } from '../../../support/released.ts';
 import { eachWithCluster, type SdkWorld } from '../../../support/sdk-world.ts';
 import { until } from '../../../support/until.ts';
 import { collectWarnings } from '../../../support/warnings.ts';
@@ -53,7 +53,7 @@ function delegate(store: Store<Table>): Store<Table> {
 
 for (const [release, skip, clientOf] of [
   ['this release', false, async () => Ledgerline],
-  ['the previous release', needs('the release history'), async () => (await releasedVersion('3da0ee5')).Ledgerline],
+  ['the previous release', needs('the release history'), async () => (await releasedVersion(LAST_RELEASE)).Ledgerline],
 ] as const) {
   describe(`a view next to an instance of ${release}`, { skip }, () => {
     let world: SdkWorld;

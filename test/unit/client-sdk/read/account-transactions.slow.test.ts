@@ -8,9 +8,7 @@ import { type MemoryTable, memoryStore } from '@ledgerline/client/memory';
 import { type MemoryLedger, memoryLedger } from '@ledgerline/client/testing';
 import { z } from 'zod';
 import { listOf } from '../../../support/account-history.ts';
-import { needs } from '../../../support/prerequisites.ts';
 import { commandInProcess, temporaryDirectory, until } from '../../../support/processes.ts';
-import { releasedVersion } from '../../../support/released.ts';
 
 const types = { 'order.v1': z.object({ item: z.string() }), 'ledgerline.account.transfer': z.object({ note: z.string() }) };
 const LARGE = 2n ** 100n;
@@ -175,17 +173,6 @@ test('a view selects by account, and a reader with more accounts waits for the r
   await second.close();
   await using third = openView(ledger, store, undefined);
   assert.deepEqual(await third.read(applied), UNFILTERED);
-});
-
-test('a released instance rebuilds a view that was filtered by account', { skip: needs('the release history') }, async () => {
-  const released = await releasedVersion('3da0ee5');
-  const store = memoryStore<number>();
-  const filtered = openView(ledger, store, ['café']);
-  await filtered.read(applied);
-  await filtered.close();
-  await using old = await released.Ledgerline.connect(testing.url);
-  await using view = openView(old, store, undefined);
-  await until('the view has every transaction', async () => (await view.read(applied)).length === UNFILTERED.length);
 });
 
 test('a receipt proves the same effects as a tail', async () => {

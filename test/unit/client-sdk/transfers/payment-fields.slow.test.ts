@@ -1,15 +1,15 @@
-// Extra fields and routes of payments, against a real node, and beside the released client that ignores them.
+// Extra fields and routes of payments, against a real node, and on the payments of a client that ignored them.
+
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { type TestContext, test } from 'node:test';
-import type { Ledgerline, Post, TransfersOptions } from '@ledgerline/client';
+import type { Ledgerline, Post, RetryInput, TransfersOptions } from '@ledgerline/client';
 import { memoryLedger } from '@ledgerline/client/testing';
 import { transactionId } from '#client-sdk/dist/src/read/committed-transaction.js';
 import { LedgerTransfers } from '#client-sdk/dist/src/transfers/transfers.js';
-import { needs } from '../../../support/prerequisites.ts';
 import { until } from '../../../support/processes.ts';
-import { releasedVersion } from '../../../support/released.ts';
 import { failureOf } from '../../../support/sdk-world.ts';
+import { readFixtureJson } from '../../../support/stored-requests.ts';
 
 interface Extra {
   readonly currency?: string;
@@ -108,27 +108,17 @@ test('a field that cannot be stored is omitted with a warning', async (context) 
   assert.match((await failureOf(transfers.pay({ ...PAYOUT, toRoute: '' }))).message, /^toRoute: expected/);
 });
 
-test('payments of the released client match their retries, and complete without the fields it dropped', {
-  skip: needs('the release history'),
-}, async (context) => {
-  const released = await releasedVersion('3da0ee5');
-  const { ledger, url } = await open(context);
-  await using old = await released.Ledgerline.connect(url);
+test('payments of 0.1.0 match their retries, and complete without the fields that it dropped', async (context) => {
+  const { ledger } = await open(context);
   const payout = { ...PAYOUT, currency: 'USD' };
   const declined = { ...payout, key: 'payout-2', from: 'closed' };
-  const first = old.transfers<Extra>(FAILING);
-  assert.deepEqual([await first.pay(payout), await first.pay(declined)], ['under way', 'declined']);
-  await first.close();
+  // That version has debited the first payment, and declined the second.
+  for (const logged of await readFixtureJson<RetryInput[]>('test/fixtures/release-3da0ee5/sagas.json')) await ledger.submit(logged);
 
   await using transfers = ledger.transfers<Extra>(POSTS);
   assert.deepEqual([await transfers.pay(payout), await transfers.pay(payout), await transfers.pay(declined)], ['paid', 'paid', 'declined']);
   assert.equal((await failureOf(transfers.pay({ ...payout, amount: '101' }))).code, 'KEY_REUSED');
   assert.deepEqual(await stateOf(ledger), paid(ledger, 'EUR'));
-
-  const plain = { ...PAYOUT, key: 'payout-3' };
-  await using again = old.transfers<Extra>(POSTS);
-  assert.deepEqual([await transfers.pay(plain), await again.pay(plain)], ['paid', 'paid']);
-  assert.equal((await stateOf(ledger))[`${ledger.partitionOf('carol')}:carol/EUR`], '200');
 });
 
 test('after a restore that lost the debit, a credit that was made without the extra fields completes the payment', async (context) => {

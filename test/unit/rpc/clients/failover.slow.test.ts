@@ -114,7 +114,7 @@ async function assertFollowsNewLeader(world: World): Promise<void> {
   assert.equal((await Promise.race([payment, sleep(12_000, undefined, { ref: false })]))?.offset, first + 1);
 }
 
-for (const release of [undefined, 'e106efe', LAST_RELEASE] as const) {
+for (const release of [undefined, LAST_RELEASE] as const) {
   const skip = release !== undefined && needs('the release history');
   describe(release === undefined ? 'the current client' : `the client of ${release}`, { skip, concurrency: 3 }, () => {
     let released: ReturnType<typeof releasedVersion> | undefined;
@@ -124,10 +124,7 @@ for (const release of [undefined, 'e106efe', LAST_RELEASE] as const) {
     };
 
     test('resends a submit to the new leader, if the old one cannot redirect it', async (t) => {
-      const world = await open(t);
-      // Later clients need no help from the node.
-      if (release === 'e106efe') world.declareUnfit(world.leader, 'stalled-network');
-      await assertFollowsNewLeader(world);
+      await assertFollowsNewLeader(await open(t));
     });
 
     for (const [name, inject] of Object.entries(FAULTS)) {

@@ -248,9 +248,7 @@ func report(value any, err error) object {
 		return object{"error": object{"kind": "Crash", "message": err.Error()}}
 	}
 	serialized := string(must(json.Marshal(e)))
-	if !slices.Contains(os.Args, "original-errors") {
-		e = deserialize(serialized)
-	}
+	e = deserialize(serialized)
 	// An error that matches several kinds gets a name that no scenario expects.
 	kind := ""
 	for name, target := range map[string]error{

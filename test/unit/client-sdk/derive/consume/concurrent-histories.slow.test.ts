@@ -19,7 +19,7 @@ import { Random } from '../../../../../cmd/shared/random.ts';
 import { FakeCluster } from '../../../../support/fake-server.ts';
 import { FaultyStore } from '../../../../support/faulty-store.ts';
 import { has, needs } from '../../../../support/prerequisites.ts';
-import { releasedVersion } from '../../../../support/released.ts';
+import { LAST_RELEASE, releasedVersion } from '../../../../support/released.ts';
 import { until } from '../../../../support/until.ts';
 
 const SEEDS = Number(process.env.LEDGERLINE_CONSUMER_SEEDS ?? 4);
@@ -31,7 +31,7 @@ const TRANSACTIONS = 100;
 const INSTANCES = 3;
 const PREFIX = 'consumer/webhooks';
 
-const previous = has('the release history') ? await releasedVersion('3da0ee5') : undefined;
+const previous = has('the release history') ? await releasedVersion(LAST_RELEASE) : undefined;
 
 /** A bug in what the consumer stores. */
 type Plant = (records: Records) => Records;
@@ -135,8 +135,7 @@ class History {
     const handle = async ({ partition, offset }: CommittedTransaction, { signal }: HandlerContext): Promise<void> => {
       const entry = this.#entries.find((one) => one.partition === partition && one.offset === offset);
       assert.ok(entry !== undefined);
-      // The previous release continues before a dead letter is stored, so only its records are checked.
-      if (release === undefined) this.#checkStart(entry, concurrency, running);
+      this.#checkStart(entry, concurrency, running);
       running.set(entry, signal);
       try {
         if (random.chance(0.01)) fate ??= 'close';

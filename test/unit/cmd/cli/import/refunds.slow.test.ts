@@ -1,14 +1,9 @@
 // An export with refunds, imported into another ledger, keeps what each payment can still return.
 import assert from 'node:assert/strict';
-import { execFile } from 'node:child_process';
 import { type TestContext, test } from 'node:test';
-import { promisify } from 'node:util';
 import { parse } from 'csv-parse/sync';
-import { needs } from '../../../../support/prerequisites.ts';
-import { temporaryDirectory } from '../../../../support/processes.ts';
 import { runsOf } from '../../../../support/property-runs.ts';
 import { commitRefunds, postedTransactions } from '../../../../support/refund-history.ts';
-import { releasedVersion } from '../../../../support/released.ts';
 import { runImporter } from '../../import/books/run-importer.ts';
 import { openBank } from '../accounts/bank.ts';
 
@@ -178,20 +173,7 @@ test('statements and journals show the links', async (context) => {
   assert.match(await source.out('accounts export -o hledger'), /; partlyReverses:pay\n.*; reinstates:part\n/s);
 });
 
-test('a release without refunds refuses them, and its imports can be rerun', { skip: needs('the release history') }, async (context) => {
-  const { source, copy, rows, load } = await setUp(context);
-  const { main } = await releasedVersion('e106efe');
-  const env = { LEDGERLINE_URL: copy.testing.url, LEDGERLINE_TIMEOUT: '60s', XDG_CONFIG_HOME: await temporaryDirectory(context) };
-  const loadReleased = async (content: string) =>
-    promisify(execFile)(process.execPath, [main, 'import', '--postings', '--force', await copy.file(content, 'export')], { env });
-  for (const format of ['csv', 'ndjson'])
-    await assert.rejects(loadReleased(await source.out(`accounts export -o ${format}`)), /BAD_LINE: .*import:needs-0\.6\.0/);
-  assert.deepEqual(await books(copy), []);
-
-  for (const key of ['p', 'q']) await source.accounts.transfer({ key, ...LEG });
-  await source.accounts.reverse({ key: 'whole', of: 'p' });
-  await source.testing.ledger.begin({ key: 'mixed', type: 'shop.step' }).reverse({ of: 'q' }).transfer(FEE).commit();
-  const content = await rows('pay', 'p', 'q', 'whole', 'mixed');
-  await loadReleased(content);
-  for (const text of [content, content.replace(/,"partlyReverses".*/g, '}')]) assert.deepEqual((await load(text)).totals, [0, 5]);
+test('an export with refunds has the marker on which an importer without them fails', async (context) => {
+  const { source } = await setUp(context);
+  for (const format of ['csv', 'ndjson']) assert.match(await source.out(`accounts export -o ${format}`), /import:needs-0\.6\.0/);
 });

@@ -1,12 +1,7 @@
 // A row with `reverses` counts against its payment, so that no later refund returns the same money again.
 import assert from 'node:assert/strict';
-import { execFile } from 'node:child_process';
 import { type TestContext, test } from 'node:test';
-import { promisify } from 'node:util';
 import { Ledgerline, LedgerlineError } from '@ledgerline/client';
-import { needs } from '../../../../support/prerequisites.ts';
-import { temporaryDirectory } from '../../../../support/processes.ts';
-import { releasedVersion } from '../../../../support/released.ts';
 import { openBank } from '../../cli/accounts/bank.ts';
 import { runImporter } from './run-importer.ts';
 
@@ -155,12 +150,10 @@ test('a rerun succeeds although the history can no longer be read', async (conte
   assert.equal((await load('--postings', content)).duplicates, 3);
 });
 
-test('a file that 0.6.0 has imported moves nothing', { skip: needs('the release history') }, async (context) => {
-  const { load, testing, file, offset } = await setUp(context);
+test('a file whose refunds were imported as plain transfers moves nothing', async (context) => {
+  const { load, offset } = await setUp(context);
   const content = `${CSV}s,shop,bank,160,p\nu,bank,shop,60,r\n`;
-  const env = { LEDGERLINE_URL: testing.url, LEDGERLINE_TIMEOUT: '60s', XDG_CONFIG_HOME: await temporaryDirectory(context) };
-  const { main } = await releasedVersion('6f3c8a0');
-  await promisify(execFile)(process.execPath, [main, 'import', '--transfers', '--force', await file(content)], { env });
+  await load('--transfers --force', content.replace(/,[a-z]*$/gm, ''));
   const before = await offset();
   assert.match((await load('--transfers --force --dry-run', content)).notes, /line 3: .*plain transfer.*an earlier import/);
   const { duplicates, declined } = await load('--transfers --force', content);

@@ -1,17 +1,12 @@
 // An import must not treat summary rows, the envelope of an API response or the padding of an id as payment data.
-// Reimporting a file that the released version imported adds nothing.
 import assert from 'node:assert/strict';
-import { execFile } from 'node:child_process';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { promisify } from 'node:util';
 import { memoryLedger } from '@ledgerline/client/testing';
 import fc from 'fast-check';
 import { runImport } from '../../../../../cmd/cli/import/run-records.ts';
-import { needs } from '../../../../support/prerequisites.ts';
-import { releasedVersion } from '../../../../support/released.ts';
 import { type ImportFlags, imported } from '../imported.ts';
 
 const BY_COLUMNS = { keyField: ['Date', 'Text', 'Amount'] };
@@ -221,10 +216,6 @@ async function open(context: TestContext) {
       const { committed, duplicates } = JSON.parse(out);
       return { committed, duplicates };
     },
-    async runReleased(main: string, content: string, ...flags: string[]): Promise<void> {
-      await writeFile(file, content);
-      await promisify(execFile)(process.execPath, [main, 'import', file, ...flags], { env });
-    },
   };
 }
 
@@ -267,23 +258,10 @@ test('summary rows are named, the payments around them commit, and the import fa
   assert.deepEqual(await run(statement, { summaryRows: 'keep' }), { committed: 2, duplicates: 1 });
 });
 
-test('files that the released version imported are recognised', { skip: needs('the release history') }, async (context) => {
-  const released = await releasedVersion('3da0ee5');
-  const { run, runReleased } = await open(context);
-  await runReleased(released.main, PADDED);
-  assert.deepEqual(await run(`${PADDED}p-3 ,1.00\n`), { committed: 1, duplicates: 2 });
-
-  const equalRows = 'day,text\n1,rent \n1,rent \n';
-  await runReleased(released.main, equalRows, '--key-field', 'day', '--key-field', 'text', '--equal-rows', 'count');
-  assert.deepEqual(await run(equalRows, { keyField: ['day', 'text'], equalRows: 'count' }), { committed: 0, duplicates: 2 });
-
-  const mixed = 'day,text\n2,rent\n2,rent \n2,rent\n';
-  await runReleased(released.main, mixed, '--key-field', 'day', '--key-field', 'text', '--equal-rows', 'count');
-  assert.deepEqual(await run(mixed, { keyField: ['day', 'text'], equalRows: 'count' }), { committed: 0, duplicates: 3 });
-
-  // The release gave both records `a` one key, and so committed only two of the three payments.
+test('of equal records in one line of JSON, which 0.1.0 committed once, a rerun commits the others', async (context) => {
+  const { run } = await open(context);
+  await run('[{"id":"a"},{"id":"b"}]');
   const oneLine = '[{"id":"a"},{"id":"b"},{"id":"a"}]';
-  await runReleased(released.main, oneLine, '--equal-rows', 'count');
   assert.deepEqual(await run(oneLine, { equalRows: 'count' }), { committed: 1, duplicates: 2 });
   assert.deepEqual(await run(oneLine, { equalRows: 'count' }), { committed: 0, duplicates: 3 });
 });
