@@ -3,7 +3,7 @@
 
 import type { ClusterLimits } from '../protocol/types/common.ts';
 import type { LogEntry } from '../protocol/types/storage.ts';
-import { type AccountReaders, accountsPartition, LedgerAccounts } from './accounts/accounts.ts';
+import { type AccountReaders, selectAccounts } from './accounts/accounts.ts';
 import { ownTransaction, readableTransaction } from './accounts/own-transaction.ts';
 import { clusterActivity } from './admin/activity.ts';
 import { transferLeadership } from './admin/leadership.ts';
@@ -185,7 +185,7 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
   accounts(options: AccountsOptions = {}): Accounts<Types> {
     this.#checkOpen();
     const shared = { submits: this.#submits, readers: this.#accountReaders, names: this.#names };
-    return new LedgerAccounts(this.#context, accountsPartition(options, this.partitions), shared);
+    return selectAccounts(this.#context, shared, options) as Accounts<Types>;
   }
 
   /**

@@ -91,6 +91,7 @@ export const GRANT_ROUTES: readonly Route[] = [
       'Returns all grants of one partition, sorted by name. `readTags`, `readKeys`, `reverseKeys` and `holdsMax` are absent unless they are set. The read is linearizable.',
     query: partitionQuery,
     responses: json(GrantList),
-    handle: async (ledger, { query, options }) => JSON.stringify({ grants: await ledger.accounts(query).grants(options) }),
+    handle: async (ledger, { query, options }) =>
+      JSON.stringify({ grants: await ledger.accounts({ partition: query.partition ?? 1 }).grants(options) }),
   }),
 ];

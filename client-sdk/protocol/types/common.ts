@@ -35,7 +35,7 @@ export interface ClusterLimits {
  *
  * If `lookup` or `resolve` finds commits in several partitions, it reports that of partition 1, and fails with INVALID
  * if partition 1 has none. If nothing is committed, `resolve` voids the key in every partition. Without a partition,
- * `lookup` reports a void only if it is in partition 1.
+ * `lookup` reports the void of a `resolve` only if it is in partition 1.
  */
 export type KeyInput =
   | { readonly named: string | Uint8Array; readonly partition?: number | undefined }

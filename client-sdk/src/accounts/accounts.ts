@@ -22,6 +22,7 @@ import type {
 import type { AccountReads } from '../api/api-account-reads.ts';
 import type {
   AccountReceipt,
+  Accounts,
   AccountsOptions,
   AccountTransferInput,
   AccountTransferResult,
@@ -42,6 +43,7 @@ import { type CommitStatus, statusOf } from '../submit/receipts.ts';
 import { OrderedSubmit } from '../submit/submit-in-order.ts';
 import type { Submits, TransferOptions } from '../submit/submits.ts';
 import { AccountReader } from './account-reader.ts';
+import { defaultPartitionMethods } from './default-partition.ts';
 
 /** The fields that every write takes in addition to those of its operation. Only postings take `effectiveAt`. */
 interface WriteFields extends CallOptions, AnnotationOptions {
@@ -97,7 +99,7 @@ interface SharedParts {
   readonly names: LiteralNames;
 }
 
-export class LedgerAccounts implements AccountReads {
+class LedgerAccounts implements AccountReads {
   readonly partition: number;
   readonly get: AccountReads['get'];
   readonly list: AccountReads['list'];
@@ -295,9 +297,23 @@ export class LedgerAccounts implements AccountReads {
   }
 }
 
-/** The partition that the options of `ledger.accounts` select. Throws INVALID or UNKNOWN_PARTITION. */
-export function accountsPartition(options: AccountsOptions, partitions: number): number {
-  return checkPartition(routed(checkFields(options, 'accounts', ['partition', 'route']), partitions), partitions);
+/** The result of `ledger.accounts`. Throws INVALID or UNKNOWN_PARTITION. */
+export function selectAccounts(context: ClientContext, shared: SharedParts, options: AccountsOptions): Accounts {
+  const { partitions } = context.cluster;
+  const chosen = routed(checkFields(options, 'accounts', ['partition', 'route']), partitions);
+  const accountsOf = (partition: number): Accounts => new LedgerAccounts(context, partition, shared);
+  const accounts = accountsOf(checkPartition(chosen, partitions));
+  if (chosen !== undefined || partitions === 1) return accounts;
+  const methods = defaultPartitionMethods({
+    partitions: [accountsOf(1), ...Array.from({ length: partitions - 1 }, (_, at) => accountsOf(at + 2))],
+    async deferWrite(key, prepare, write) {
+      await prepare().catch((error: unknown) => {
+        throw shared.submits.unsent(error, { key, partition: 1 });
+      });
+      return write();
+    },
+  });
+  return Object.assign(accounts, methods);
 }
 
 /**

@@ -138,6 +138,8 @@ export interface AccountTransaction extends Omit<AccountAnnotations, 'tags'>, Om
    * type `transact.answer`.
    */
   readonly status: 'committed' | 'declined' | 'void';
+  /** Set if the accounts have no chosen partition, and `transaction` found the key in a partition other than 1. */
+  readonly partition?: number;
   /** The offset of the transaction. */
   readonly offset: number;
   /** The cursor of the transaction in the log. Pass it as `after` to continue a search or a tail. */

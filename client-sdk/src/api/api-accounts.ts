@@ -25,7 +25,11 @@ import type { LedgerlineError } from './errors.ts';
 
 /** The options of `ledger.accounts()`, which select a partition. */
 export interface AccountsOptions {
-  /** The partition, numbered from 1. Default: 1. */
+  /**
+   * The partition, numbered from 1. Without it or `route`, `transaction` and `revoke` cover all partitions, and the
+   * other calls use partition 1. `list`, `totals`, `tree`, `movements`, `transactions`, `grants` and `closePeriod` are
+   * then INVALID if that would leave out something in another partition.
+   */
   readonly partition?: number | undefined;
   /** Instead of `partition`: a routing key, which selects the partition `partitionOf(route)`. */
   readonly route?: string | Uint8Array | undefined;

@@ -35,7 +35,10 @@ export const SET = command(
 
 export const LIST = command('list', 'Print the grants of a partition, ordered by name', CONNECTION);
 
-export const REVOKE = command('revoke <name>', 'Remove all rights of a caller in one partition', { name: NAME, ...WRITE });
+export const REVOKE = command('revoke <name>', 'Remove all rights of a caller in all partitions, or in --partition', {
+  name: NAME,
+  ...WRITE,
+});
 
 export const CHECK = command('check <name>', 'Explain whether a grant gives these rights; exit 1 if one is missing', {
   name: NAME,

@@ -1,12 +1,13 @@
 // `ledgerline grants set`, `list` and `revoke`.
 
 import { randomUUID } from 'node:crypto';
-import type { AccountGrant, SubmitReceipt } from '@ledgerline/client';
+import type { AccountGrant, Accounts, SubmitReceipt } from '@ledgerline/client';
 import { COUNT_VALUE_MAX } from '#protocol';
 import { type GrantFields, RIGHTS } from '../../../consensus/vocabulary/accounts.ts';
+import { defined } from '../../../consensus/vocabulary/assert.ts';
 import { escapedLine } from '../../../rpc/formats/printable.ts';
 import type { Column } from '../../../rpc/formats/statement-csv.ts';
-import { CommandError, EXIT, type ExitCode, usageError } from '../../shared/exit.ts';
+import { CommandError, describeError, EXIT, type ExitCode, usageError } from '../../shared/exit.ts';
 import { parseInteger } from '../../shared/parse-integer.ts';
 import { shellLine } from '../../shared/shell.ts';
 import { receiptText } from '../client/submit.ts';
@@ -17,9 +18,6 @@ import { type AccountsContext, withAccounts } from './connection.ts';
 import type { REVOKE, SET } from './grant-commands.ts';
 import { printListing, type TableColumn } from './listing.ts';
 import { parseAnyWrite, receiptJson } from './write.ts';
-
-/** An unavailable partition must not delay a revocation in another one for long. */
-const OTHER_PARTITION_DEADLINE_MS = 3000;
 
 const COLUMNS: readonly TableColumn<AccountGrant>[] = [
   { name: 'name', cell: ({ name }) => name },
@@ -76,57 +74,90 @@ function change(args: ArgumentsOf<typeof REVOKE>, context: CommandContext, grant
   const end = words.includes('--') ? words.indexOf('--') : words.length;
   const keyed = args.key === undefined ? [...words.slice(0, end), '--key', key, ...words.slice(end)] : words;
   return withAccounts(args, { ...context, words: keyed }, async (client) => {
-    const { accounts, render, signal, send } = client;
-    const grants = await accounts.grants({ signal });
-    const receipt = await send(() =>
-      grant ? accounts.grant({ ...common, ...grant, signal }) : accounts.revoke({ ...common, name, signal }),
+    const { ledger, render, signal, writes } = client;
+    const coversAll = grant === undefined && context.withoutPartition !== undefined;
+    const partitions = coversAll ? Array.from({ length: ledger.partitions }, (_, at) => at + 1) : [client.accounts.partition];
+    const write = (accounts: Accounts) =>
+      grant ? accounts.grant({ ...common, ...grant, signal }) : accounts.revoke({ ...common, name, signal });
+    // A partition that fails must not keep the others from revoking.
+    const results = await Promise.allSettled(
+      partitions.map((partition) => changeIn({ ...client, accounts: ledger.accounts({ partition }) }, { name, grant }, write)),
     );
-    // The duplicate may be this command's own first attempt, so only a new read shows the grant that is in force.
-    const previous = (receipt.duplicate ? await accounts.grants({ signal }) : grants).find((one) => one.name === name);
-    if (receipt.duplicate && grant === undefined && previous !== undefined)
-      throw new CommandError(`this command changed nothing, and '${name}' still has its grant in partition ${accounts.partition}`, {
-        exit: EXIT.conflict,
-        code: 'KEY_REUSED',
-        hint: 'the key belongs to an earlier revocation, and the grant was set again since: use a new key, or omit --key',
+    const changes = results.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : []));
+    const failure = results.find((result) => result.status === 'rejected');
+    if (failure !== undefined) {
+      if (changes.length === 0) throw failure.reason;
+      writes.markPartial();
+      const { code, message, exit } = describeError(failure.reason);
+      const failed = partitions.filter((_, at) => results[at]?.status === 'rejected').join(', ');
+      const hint = 'it is revoked in the other partitions: correct the cause, and use a new key, or omit --key';
+      throw new CommandError(`'${name}' may still have a grant in partition ${failed}: ${message}`, {
+        exit,
+        code,
+        hint,
+        cause: failure.reason,
       });
-    report(client, receipt, { name, previous, grant });
-    if (grant !== undefined) for (const warning of warningsAbout(grant, grants)) render.note(`warning: ${warning}`);
-    else if (!context.omitsPartitions) await warnOfOtherGrants(client, name);
+    }
+    // Partitions without the grant would only lengthen the output.
+    const affected = changes.filter(({ previous }) => previous !== undefined);
+    report(client, affected.length > 0 ? affected : changes, { name, grant });
+    for (const { grants } of changes)
+      if (grant !== undefined) for (const warning of warningsAbout(grant, grants)) render.note(`warning: ${warning}`);
   });
 }
 
-/** The revocation has committed, so a failed read is only a warning. */
-async function warnOfOtherGrants({ ledger, accounts, render, signal }: AccountsContext, name: string): Promise<void> {
-  const others = Array.from({ length: ledger.partitions }, (_, at) => at + 1).filter((partition) => partition !== accounts.partition);
-  const options = { signal, deadlineMs: OTHER_PARTITION_DEADLINE_MS };
-  const results = await Promise.allSettled(others.map((partition) => ledger.accounts({ partition }).grants(options)));
-  for (const [at, result] of results.entries()) {
-    if (result.status === 'rejected') render.note(`warning: partition ${others[at]} could not be checked for a grant of '${name}'`);
-    else if (result.value.some((grant) => grant.name === name))
-      render.note(`warning: '${name}' still has a grant in partition ${others[at]}: revoke it with --partition ${others[at]}`);
-  }
-}
-
-interface Change {
+interface Request {
   readonly name: string;
-  readonly previous: AccountGrant | undefined;
+  /** `undefined` revokes the grant. */
   readonly grant: AccountGrant | undefined;
 }
 
-function report({ accounts, render }: AccountsContext, receipt: SubmitReceipt, { name, previous, grant }: Change): void {
-  const [before, after] = [previous, grant].map((one) => one && shellLine(grantFlags(one)));
-  const lines = [receiptText(receipt)];
-  if (!receipt.duplicate && after !== undefined) lines.push(`granted ${name}: ${after}`);
-  if (!receipt.duplicate && before !== undefined) lines.push(`${grant ? 'replaced' : 'revoked'} ${name}: ${before}`);
+/** The result in one partition. */
+interface Change {
+  readonly receipt: SubmitReceipt;
+  /** All grants before the write. */
+  readonly grants: readonly AccountGrant[];
+  readonly previous: AccountGrant | undefined;
+}
+
+async function changeIn(
+  { accounts, signal, send }: AccountsContext,
+  { name, grant }: Request,
+  write: (accounts: Accounts) => Promise<SubmitReceipt>,
+): Promise<Change> {
+  const grants = await accounts.grants({ signal });
+  const receipt = await send(() => write(accounts));
+  // The duplicate may be this command's own first attempt, so only a new read shows the grant that is in force.
+  const previous = (receipt.duplicate ? await accounts.grants({ signal }) : grants).find((one) => one.name === name);
+  if (receipt.duplicate && grant === undefined && previous !== undefined)
+    throw new CommandError(`this command changed nothing, and '${name}' still has its grant in partition ${accounts.partition}`, {
+      exit: EXIT.conflict,
+      code: 'KEY_REUSED',
+      hint: 'the key belongs to an earlier revocation, and the grant was set again since: use a new key, or omit --key',
+    });
+  return { receipt, grants, previous };
+}
+
+/** JSON has only the first change. */
+function report({ render }: AccountsContext, changes: readonly Change[], { name, grant }: Request): void {
+  const textOf = (one: AccountGrant | undefined) => one && shellLine(grantFlags(one));
+  const after = textOf(grant);
+  const lines = changes.flatMap(({ receipt, previous }) => [
+    receiptText(receipt),
+    ...(receipt.duplicate || after === undefined ? [] : [`granted ${name}: ${after}`]),
+    ...(receipt.duplicate || previous === undefined ? [] : [`${grant ? 'replaced' : 'revoked'} ${name}: ${textOf(previous)}`]),
+  ]);
+  const { receipt, previous } = defined(changes[0], 'a partition');
   render.jsonDocument(receiptJson(receipt, { previous: receipt.duplicate ? undefined : (previous ?? null) }), () =>
     lines.map(escapedLine).join('\n'),
   );
-  if (receipt.duplicate && before !== after)
+  if (receipt.duplicate && textOf(previous) !== after)
     render.note(
       `warning: this command changed nothing. Its key was used before, and the grant of '${name}' has changed since: use a new key`,
     );
-  if (!receipt.duplicate && (before ?? after) === undefined)
-    render.note(`warning: partition ${accounts.partition} has no grant '${name}', so nothing was revoked: see \`ledgerline grants list\``);
+  const where = changes.length === 1 ? `partition ${receipt.partition} has no` : 'no partition has a';
+  if (!receipt.duplicate && (previous ?? grant) === undefined)
+    render.note(`warning: ${where} grant '${name}', so nothing was revoked: see \`ledgerline grants list\``);
 }
 
 function warningsAbout(grant: AccountGrant, grants: readonly AccountGrant[]): string[] {

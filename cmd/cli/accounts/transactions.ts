@@ -43,11 +43,12 @@ async function withDeclinedAsset(transaction: AccountTransaction, { assets, rend
 export async function runTransaction(args: ArgumentsOf<typeof TRANSACTION>, context: CommandContext): Promise<ExitCode> {
   const key = parseKey(args.key, args);
   return withAccounts(args, context, async (client) => {
-    const { accounts, render, signal, timeZone } = client;
-    const found = await accounts.transaction(key, { signal });
+    const { ledger, accounts, render, signal, timeZone } = client;
+    const isChosen = context.withoutPartition === undefined || ledger.partitions === 1;
+    const found = await (isChosen ? accounts : ledger.accounts()).transaction(key, { signal });
     // Not EXIT.failed, which a script could not distinguish from a committed payment that is no longer retained.
     if (found === undefined)
-      throw new CommandError(`no transaction of partition ${accounts.partition} has the key '${args.key}' so far`, {
+      throw new CommandError(`no transaction${isChosen ? ` of partition ${accounts.partition}` : ''} has the key '${args.key}' so far`, {
         exit: EXIT.outcomeUnknown,
         code: 'NOT_FOUND',
         hint: 'a write in flight can still commit: retry it under the same key, or get the final outcome with `ledgerline resolve`',
@@ -55,12 +56,13 @@ export async function runTransaction(args: ArgumentsOf<typeof TRANSACTION>, cont
     const fields = columnsIn(timeZone).map(({ name, cell }) => [name, cell(found)] as const);
     const rows = [
       ...fields,
+      ...(found.partition === undefined ? [] : [['partition', String(found.partition)] as const]),
       ['data', dataText(found.data)] as const,
       ...accountRows(await withDeclinedAsset(found, client), timeZone),
       ...reversibleRows(found),
       ...annotationRows(found, timeZone),
     ];
-    render.jsonDocument(jsonText(accountTransactionFields(found)), () => fieldsText(rows));
+    render.jsonDocument(jsonText({ ...accountTransactionFields(found), partition: found.partition }), () => fieldsText(rows));
     const isRefused = found.status === 'void' && found.type === 'transact.answer';
     return isRefused ? EXIT.declined : EXIT_OF_STATUS[found.status];
   });

@@ -5,7 +5,7 @@ import type { TimeZone } from '../../../rpc/formats/time-zone.ts';
 import type { Report, WorkContext } from '../../shared/progress.ts';
 import { SentWrites } from '../../shared/sent-writes.ts';
 import { type ClientFlags, type ClientSettings, clientSettings, outputFormat } from './client-settings.ts';
-import { namingOmitted } from './omitted-partitions.ts';
+import { checkNoneOmitted } from './omitted-partitions.ts';
 import { maybeProgress } from './progress.ts';
 import { Renderer, type Streams } from './render.ts';
 
@@ -24,8 +24,8 @@ export interface Context extends Pick<WorkContext, 'env' | 'sleep'> {
   readonly writeBytes?: (bytes: Uint8Array) => Promise<void>;
   /** Set by a caller that reports failures of its own, such as a closed stdout. */
   readonly writes?: SentWrites;
-  /** True if the command must name the partitions other than 1, which it leaves out. */
-  readonly omitsPartitions?: boolean;
+  /** The name of the command, if the user has not chosen the partition that it reads. */
+  readonly withoutPartition?: string | undefined;
   /** From `--time-zone` or its variable, if the command has that flag. */
   readonly timeZone?: TimeZone | undefined;
 }
@@ -62,11 +62,7 @@ export function workContextOf(context: Context, render = rendererOf({}, context)
 }
 
 /** Reads the settings, connects, runs `body`, and always closes the connection. */
-export async function withClient<T>(
-  context: Context,
-  flags: ClientFlags & { readonly follow?: boolean },
-  body: (client: ClientContext) => Promise<T>,
-): Promise<T> {
+export async function withClient<T>(context: Context, flags: ClientFlags, body: (client: ClientContext) => Promise<T>): Promise<T> {
   const settings = await clientSettings(flags, context.env);
   const render = new Renderer(settings.output, context.streams);
   const { Ledgerline } = await import('@ledgerline/client');
@@ -78,6 +74,6 @@ export async function withClient<T>(
     reconcile: flags.reconcile,
   });
   const client = { ...context, settings, render, ledger, writes: context.writes ?? new SentWrites() };
-  if (!context.omitsPartitions || ledger.partitions === 1) return await body(client);
-  return await namingOmitted(() => body(client), { render, partitions: ledger.partitions, isEndless: flags.follow === true });
+  if (context.withoutPartition !== undefined) await checkNoneOmitted(ledger, context.withoutPartition, context.signal);
+  return await body(client);
 }

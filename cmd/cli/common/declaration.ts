@@ -6,7 +6,7 @@ import { noticesOf, RETIRED_FLAGS, RETIRED_VARIABLES, type RetiredVariable } fro
 import { checkSingle } from './argument-checks.ts';
 import type { CommandContext, Context } from './context.ts';
 import { isConnectionFlag, parseTimeZone } from './flags.ts';
-import { omitsPartitions } from './omitted-partitions.ts';
+import { commandWithoutPartition } from './omitted-partitions.ts';
 
 /** The arguments and the context that are passed to every command declaration. */
 export interface CommandHost {
@@ -103,7 +103,7 @@ export function route<D extends Declaration>(
         checkSingle(argv, lists);
         reportRetired(argv, host, usage);
         const timeZone = 'time-zone' in flags ? parseTimeZone(argv.timeZone as string | undefined, host.context.env) : undefined;
-        const context = { ...host.context, timeZone, words: host.args, omitsPartitions: omitsPartitions(argv, host.args) };
+        const context = { ...host.context, timeZone, words: host.args, withoutPartition: commandWithoutPartition(argv, host.args) };
         throw new ParsedCommand(async () => (await load())(argv as ArgumentsOf<D>, context));
       },
     );

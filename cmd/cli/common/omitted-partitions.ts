@@ -1,44 +1,39 @@
-// Names the partitions that a command left out because `--partition` defaults to 1. Without that warning, the result of
-// one partition looks like that of the whole cluster.
-import { CommandError, EXIT } from '../../shared/exit.ts';
-import type { Renderer } from './render.ts';
+// Asks for `--partition` if its default, partition 1, would leave out another partition that is in use. The result of
+// one partition would look like that of the whole cluster.
+import type { Ledgerline } from '@ledgerline/client';
+import { usageError } from '../../shared/exit.ts';
 
 /** These commands address one transaction, so the other partitions have no share in their result. */
 const TARGETED_COMMANDS = [
   ...['submit', 'import', 'get', 'accounts open', 'accounts update'],
   ...['transfer', 'reverse', 'hold', 'adjust', 'capture', 'release'],
 ];
+/** These commands cover all partitions unless one is chosen. */
+const COVERING_COMMANDS = ['accounts transaction', 'grants revoke'];
+/** An earlier run with the same key may have committed in partition 1. */
+const KEYED_WRITES = ['accounts close-period', 'grants set'];
 
-/** Whether a command covers only partition 1, although the user has not chosen it. `words` are the raw arguments. */
-export function omitsPartitions(argv: Readonly<Record<string, unknown>>, words: readonly string[]): boolean {
+/** The name of the command, if the user has not chosen its partition. `words` are the raw arguments. */
+export function commandWithoutPartition(argv: Readonly<Record<string, unknown>>, words: readonly string[]): string | undefined {
   const command = [argv._].flat().join(' ');
   // The flag of `tail` has no default, because a cursor also selects a partition.
-  if (command === 'tail') return argv.partition === undefined && argv.after === undefined;
+  if (command === 'tail') return argv.partition === undefined && argv.after === undefined ? command : undefined;
   const flags = words.includes('--') ? words.slice(0, words.indexOf('--')) : words;
   const isChosen = flags.some((word) => /^--partition(?:=|$)/.test(word));
-  return argv.partition !== undefined && !isChosen && !TARGETED_COMMANDS.includes(command);
+  return argv.partition !== undefined && !isChosen && !TARGETED_COMMANDS.includes(command) ? command : undefined;
 }
 
-/** Runs a command, and warns after its output, or before it if the output is endless. */
-export async function namingOmitted<T>(
-  run: () => Promise<T>,
-  { render, partitions, isEndless }: { readonly render: Renderer; readonly partitions: number; readonly isEndless: boolean },
-): Promise<T> {
-  const text = omittedText(partitions);
-  if (isEndless) render.note(`warning: ${text}`);
-  try {
-    const result = await run();
-    if (!isEndless) render.note(`warning: ${text}`);
-    return result;
-  } catch (error) {
-    // What was not found may be in another partition. Programs parse stderr as one error, so no line is added.
-    if (error instanceof CommandError && error.exit !== EXIT.usage) error.message += ` (${text})`;
-    throw error;
-  }
-}
-
-/** For a cluster of at least two partitions. */
-export function omittedText(partitions: number): string {
-  const omitted = partitions === 2 ? 'partition 2' : `partitions 2 ${partitions === 3 ? 'and' : 'to'} ${partitions}`;
-  return `this command covers only partition 1, and leaves out ${omitted}: run it with --partition for each`;
+export async function checkNoneOmitted(ledger: Ledgerline, command: string, signal: AbortSignal): Promise<void> {
+  if (ledger.partitions === 1 || COVERING_COMMANDS.includes(command)) return;
+  const { findPartition, hasAccounts } = await import('@ledgerline/client/internal');
+  const others = Array.from({ length: ledger.partitions - 1 }, (_, at) => ledger.accounts({ partition: at + 2 }));
+  const omitted = await findPartition(others, async (accounts) => {
+    if (command.startsWith('accounts ')) return hasAccounts(accounts, { signal });
+    if (command.startsWith('grants ')) return (await accounts.grants({ signal })).length > 0 || hasAccounts(accounts, { signal });
+    return (await ledger.committedOffset({ partition: accounts.partition, signal })) > 0;
+  });
+  if (omitted === undefined) return;
+  const keep = KEYED_WRITES.includes(command) ? '. Keep any --key, because an earlier run may have committed in partition 1' : '';
+  const hint = `run it with --partition for each of the ${ledger.partitions} partitions${keep}`;
+  throw usageError(`${command} covers one partition, and would leave out partition ${omitted}`, hint);
 }

@@ -98,7 +98,10 @@ test('check names the matching pattern, or prints a command that adds what is mi
   const key = await run('grants check cards --partition 2 --key card -o json');
   const checks = [{ right: 'key', id: 'card', matched: null }];
   assert.deepEqual([key.code, JSON.parse(key.out)], [1, { name: 'cards', partition: 2, allowed: false, checks, command: null }]);
-  assert.match((await run('grants check cards --force a')).out, /partition 1 has no grant 'cards'\n.* --key-prefix PREFIX --force a\n$/);
+  assert.match(
+    (await run('grants check cards --partition 1 --force a')).out,
+    /partition 1 has no grant 'cards'\n.* --key-prefix PREFIX --force a\n$/,
+  );
 });
 
 test('tags, key prefixes to read and a limit on holds are set, listed, checked and kept', async (context) => {
