@@ -16,6 +16,10 @@ const ADDRESSES = {
   client: { ...text('Address that clients dial, as host:port'), demandOption: true },
 } as const;
 
+const DISCARD_HISTORY = toggle(
+  'Continue although the member has the only copy of some history, which can then no longer be read or refunded',
+);
+
 const ID = { type: 'string', demandOption: true } as const;
 
 export const LIST = command('list', 'Show every member with its role and replication progress', SHARED);
@@ -43,6 +47,7 @@ export const REMOVE = command('remove <id>', 'Remove a node; it exits once it le
   id: { ...ID, describe: 'Id of the member' },
   ...CHANGE_FLAGS,
   force: toggle('Remove it even if the remaining voters have no quorum now; it counts as a voter until the partitions can converge'),
+  'discard-history': DISCARD_HISTORY,
 });
 
 export const REPLACE = command('replace <id>', 'Replace a member with a new node, whose id has never been used', {
@@ -50,6 +55,7 @@ export const REPLACE = command('replace <id>', 'Replace a member with a new node
   ...CHANGE_FLAGS,
   by: { ...text('Id of the new node'), demandOption: true },
   ...ADDRESSES,
+  'discard-history': DISCARD_HISTORY,
 });
 export type ReplaceArguments = ArgumentsOf<typeof REPLACE>;
 

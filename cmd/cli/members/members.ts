@@ -4,10 +4,10 @@
 import type { IntendedSet, MembersChange, MembersChanged, UpgradeFinalized } from '@ledgerline/client';
 import { FORMATS } from '#model/formats.js';
 import { CommandError, EXIT, type ExitCode, usageError } from '../../shared/exit.ts';
-import { removalWarnings } from '../../shared/status/only-copies.ts';
 import { type ClientFlags, DEFAULT_TIMEOUT, DEFAULT_WAIT, parseDuration } from '../common/client-settings.ts';
 import { type ClientContext, type Context, withClient } from '../common/context.ts';
 import type { AddArguments, ChangeArguments, ReplaceArguments } from './members-commands.ts';
+import { checkHistory } from './members-history.ts';
 import {
   intendedText,
   membersJson,
@@ -70,7 +70,12 @@ async function withWait<T>(context: Context, args: ClientFlags, body: (waiting: 
   return withClient(context, flags, (client) => body({ client, end: performance.now() + ms, timeout }));
 }
 
-async function runChange(args: ChangeArguments, context: Context, change: MembersChange): Promise<ExitCode> {
+async function runChange(
+  args: ChangeArguments & { readonly discardHistory?: boolean },
+  context: Context,
+  change: MembersChange,
+): Promise<ExitCode> {
+  const { discardHistory = false } = args;
   return withWait(context, args, async (waiting) => {
     const { client } = waiting;
     if (change.kind === 'add') {
@@ -78,7 +83,8 @@ async function runChange(args: ChangeArguments, context: Context, change: Member
       if (already !== undefined) return finish(waiting, { changed: false, intended: already }, { wait: args.wait });
     }
     const gone = args.wait ? await removedMember(client, change) : undefined;
-    const warnings = change.kind === 'remove' || change.kind === 'replace' ? await historyWarnings(client, change.id) : [];
+    const warnings =
+      change.kind === 'remove' || change.kind === 'replace' ? await checkHistory(client, { id: change.id, discardHistory }) : [];
     // Without `--timeout`, a mistyped address fails at once.
     const result = await waitForNewNode(client, args.timeout === undefined ? 0 : waiting.end, () =>
       client.writes.send(
@@ -113,14 +119,6 @@ async function existingIntendedSet(
     ({ id, peerAddress, clientAddress }) => id === add.id && peerAddress === add.peerAddress && clientAddress === add.clientAddress,
   );
   return isIntended && isSame ? intended : undefined;
-}
-
-/** A failure yields no warning, because it must not prevent the change. */
-function historyWarnings({ ledger, signal }: ClientContext, id: string): Promise<string[]> {
-  return ledger.status({ signal }).then(
-    (status) => removalWarnings(status, id),
-    () => [],
-  );
 }
 
 /** The member that this change removes or replaces, if any. */

@@ -23,6 +23,19 @@ export function nodesWithPreservedLog({ partitions }: ClusterStatus): string[] {
   return (partitions[0]?.nodes ?? []).filter((node) => node.hasPreservedLog).map(({ id }) => id);
 }
 
+/** Why the member `id` should stay, if it is known to have history that would otherwise be lost. */
+export function removalRefusal({ partitions }: ClusterStatus, id: string): string | undefined {
+  for (const { partition, nodes } of partitions) {
+    const storage = nodes.find((node) => node.id === id)?.storage;
+    if (storage === undefined || !mayHaveOnlyCopy(nodes, id)) continue;
+    const [damage] = storage.damage;
+    const cause =
+      damage === undefined ? '' : `. Its entry ${damage.from} is corrupt, so it sends other nodes a snapshot instead of its log`;
+    return `${id} has the only copy of the older history of partition ${partition}, which could then no longer be read or refunded${cause}`;
+  }
+  return undefined;
+}
+
 /** The warnings for the removal of the member `id`. */
 export function removalWarnings(status: ClusterStatus, id: string): string[] {
   const warnings: string[] = [];
@@ -31,7 +44,7 @@ export function removalWarnings(status: ClusterStatus, id: string): string[] {
     const isKnown = status.partitions.some(({ nodes }) => nodes.some((node) => node.id === id && node.storage !== undefined));
     const history = `the older history of ${numbers.length === 1 ? 'partition' : 'partitions'} ${numbers.join(', ')}`;
     warnings.push(
-      `${isKnown ? `${id} has` : `${id} does not respond, and may have`} the only copy of ${history}: no other running node has it, and there is no archive. ` +
+      `${isKnown ? `${id} has` : `${id} does not respond, and may have`} the only copy of ${history}: no other running node or archive has it. ` +
         'Keep its data directory, which `ledgerline log dump` can read: docs/operating/troubleshooting.md#a-preserved-log',
     );
   }
@@ -45,12 +58,19 @@ export function removalWarnings(status: ClusterStatus, id: string): string[] {
 function mayHaveOnlyCopy(nodes: readonly NodeStatus[], id: string): boolean {
   const leaving = nodes.find((node) => node.id === id);
   const others = nodes.filter((node) => node !== leaving && node.storage !== undefined);
-  if (leaving === undefined || others.length === 0 || hasArchive(nodes)) return false;
+  if (leaving === undefined) return false;
+  // A successor copies an intact log, and an archive takes the entries after a corrupt one.
+  const isStranded = leaving.storage?.damage.some(({ lost }) => !isArchivedBeyond(leaving, lost?.lastOffset)) === true;
+  if (!isStranded && (others.length === 0 || hasArchive(nodes))) return false;
   // Nodes with the same limit compact at different times, which does not matter.
   const isLimited = leaving.retention !== undefined && leaving.retention.keep !== 'everything';
   if (isLimited && others.some((other) => other.retention !== undefined) && !others.some((other) => keepsMore(leaving, other)))
     return false;
   return others.every((other) => startsEarlier(leaving, other));
+}
+
+function isArchivedBeyond({ storage }: NodeStatus, offset = Number.POSITIVE_INFINITY): boolean {
+  return (storage?.archive?.offset ?? 0) > offset;
 }
 
 function keepsMore(node: NodeStatus, peer: NodeStatus): boolean {

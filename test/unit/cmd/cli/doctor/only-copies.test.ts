@@ -3,12 +3,12 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ClusterStatus } from '@ledgerline/client';
 import { clusterOnlyCopyFindings } from '../../../../../cmd/cli/doctor/history.ts';
-import { longerRetentions, removalWarnings } from '../../../../../cmd/shared/status/only-copies.ts';
+import { longerRetentions, removalRefusal, removalWarnings } from '../../../../../cmd/shared/status/only-copies.ts';
 
-const node = (keep: string, firstIndex: number, limit = 0) => ({ retention: { keep, limit }, storage: { firstIndex } });
+const node = (keep: string, firstIndex: number, limit = 0) => ({ retention: { keep, limit }, storage: { firstIndex, damage: [] } });
 const WHOLE = node('everything', 1);
 const SHORT = node('bytes', 50, 1000);
-const ARCHIVED = { ...SHORT, storage: { firstIndex: 50, archive: {} } };
+const ARCHIVED = { ...SHORT, storage: { firstIndex: 50, damage: [], archive: {} } };
 
 function statusOf(...nodes: readonly object[]): ClusterStatus {
   return { partitions: [{ partition: 1, nodes: nodes.map((one, at) => ({ id: `n${at + 1}`, ...one })) }] } as unknown as ClusterStatus;
@@ -41,4 +41,17 @@ test('removing a node warns only if it may have the only copy', () => {
     [node('bytes', 40, 1000), SHORT],
   ])
     assert.equal(warning(...nodes), '');
+});
+
+test('removing a node is refused only if it is known to have the only copy', () => {
+  const refusal = (...nodes: object[]) => removalRefusal(statusOf(...nodes), 'n1');
+  const corrupt = (archive?: object) => ({
+    ...WHOLE,
+    storage: { firstIndex: 1, archive, damage: [{ from: 6, lost: { lastOffset: 152 } }] },
+  });
+  assert.match(refusal(WHOLE, SHORT) ?? '', /^n1 has the only copy.*refunded$/);
+  for (const nodes of [[corrupt()], [corrupt(), node('everything', 35)], [corrupt({})], [corrupt({ offset: 152 })]])
+    assert.match(refusal(...nodes) ?? '', /entry 6 is corrupt/);
+  for (const nodes of [[WHOLE], [{}, SHORT], [corrupt(), WHOLE], [corrupt(), corrupt()], [corrupt({ offset: 153 })]])
+    assert.equal(refusal(...nodes), undefined);
 });

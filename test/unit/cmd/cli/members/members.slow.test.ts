@@ -56,7 +56,7 @@ const notResponding = (reason: string) =>
 test('add and replace wait for a new node that does not listen yet', async (t) => {
   for (const [reason, start] of [
     ['does not respond at n4:1', (host: Host) => host.run(runAdd, { ...N4, timeout: '60s' })],
-    ['n4:1 cannot be resolved', (host: Host) => host.run(runReplace, { ...N4, id: 'n1', by: 'n4', timeout: '60s' })],
+    ['n4:1 cannot be resolved', (host: Host) => host.run(runReplace, { ...N4, id: 'n1', discardHistory: false, by: 'n4', timeout: '60s' })],
   ] as const) {
     const host = await hostOf(t);
     const { node } = host.world;
@@ -159,7 +159,7 @@ test('remove waits until no partition has the member', async (t) => {
 test('replace is one change under another id', async (t) => {
   const host = await hostOf(t);
   await host.run(runAdd, N4);
-  const replaced = await host.run(runReplace, { ...N4, id: 'n1', by: 'n5', peer: 'n5:1', client: 'n5:2' });
+  const replaced = await host.run(runReplace, { ...N4, id: 'n1', discardHistory: false, by: 'n5', peer: 'n5:1', client: 'n5:2' });
   assert.deepEqual([replaced.code, replaced.out.split('\n')[0]], [0, 'changed: voters n5; learners n4']);
   assert.deepEqual(kinds(host), ['add', 'replace']);
 });
@@ -182,7 +182,7 @@ test('the order in which a node lists the intended members does not matter', asy
 
 test('a node cannot replace itself, because ids are never reused', async (t) => {
   const host = await hostOf(t);
-  const { error } = await host.run(runReplace, { ...N4, by: 'n4' });
+  const { error } = await host.run(runReplace, { ...N4, discardHistory: false, by: 'n4' });
   assert.deepEqual([error?.exit, kinds(host)], [2, []]);
 });
 
