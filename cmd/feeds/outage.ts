@@ -1,5 +1,5 @@
 // Distinguishes an outage, which ends by itself, from a failure that needs an operator. Supervisors restart a feed
-// only after the exit statuses of an outage.
+// only after the exit statuses of an outage or a crash.
 import { LedgerlineError } from '@ledgerline/client';
 import { isTransientError } from '@ledgerline/client/internal';
 import { CommandError, describeError, EXIT } from '../shared/exit.ts';

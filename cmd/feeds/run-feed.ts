@@ -1,6 +1,7 @@
 // Runs a mirror, a webhook or a publisher, until it ends or its signal is aborted. It owns the log, the
 // `--listen` port and the progress bar, and decides when the feed connects again.
 
+import { writeSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isatty } from 'node:tty';
 import type { Consumer, FollowState } from '@ledgerline/client';
@@ -9,6 +10,7 @@ import { listenForScrapes, type MetricsServer, type ScrapeTarget } from '../serv
 import { CommandError, describeError, EXIT } from '../shared/exit.ts';
 import { openProcessLog } from '../shared/process-log.ts';
 import type { Progress, StartProgress } from '../shared/progress.ts';
+import { redacted } from '../shared/redact.ts';
 import { type ClusterProbe, FeedMonitor } from './feed-monitor.ts';
 import { outageOf } from './outage.ts';
 
@@ -69,6 +71,7 @@ class FeedRunner {
     // Without a terminal, SIGHUP comes from log rotation or a reload.
     if (!once && ![0, 1, 2].some(isatty)) process.removeAllListeners('SIGHUP').on('SIGHUP', () => {});
     const server = listen === undefined ? undefined : await openPort(listen, this.#monitor);
+    process.on('uncaughtException', exitAfterCrash);
     try {
       if (server !== undefined) this.#log.info({ event: 'feed-listening', port: server.port }, 'serving metrics and probes');
       do {
@@ -79,6 +82,7 @@ class FeedRunner {
         }
       } while (await sleep(RECONNECT_MS, true, { signal }).catch(() => false));
     } finally {
+      process.off('uncaughtException', exitAfterCrash);
       await server?.close();
     }
   }
@@ -91,7 +95,7 @@ class FeedRunner {
     // A client is bound to one cluster id. A new one finds out whether a restored cluster has the same history.
     const isReplaced = this.#hasStarted && describeError(error).code === 'WRONG_CLUSTER';
     const waits = outage !== undefined && (this.#hasStarted || (listen !== undefined && !once));
-    if (!isReplaced && !waits) throw outage ?? error;
+    if (!isReplaced && !waits) throw outage ?? asCrash(error) ?? error;
     this.#monitor.noteState({ kind: 'retrying', cause: outage ?? error });
   }
 
@@ -117,6 +121,22 @@ class FeedRunner {
       return Promise.all(watchers);
     });
   }
+}
+
+/** Node.js would exit with 1, after which a supervisor waits for an operator. */
+function exitAfterCrash(error: unknown): never {
+  try {
+    writeSync(process.stderr.fd, `${redacted(String(error instanceof Error ? error.stack : error))}\n`);
+  } finally {
+    process.exit(EXIT.crashed);
+  }
+}
+
+/** Every error that needs an operator has a code of its own. */
+function asCrash(cause: unknown): CommandError | undefined {
+  const { code, message } = describeError(cause);
+  if (code !== 'FAILED' && !(cause instanceof TypeError || cause instanceof RangeError) && code !== 'ERR_ASSERTION') return undefined;
+  return new CommandError(message, { exit: EXIT.crashed, code, hint: 'start it again, and report this error', cause });
 }
 
 /** A failure counts as an outage: the previous instance may still have the port, or the interface may not be up yet. */

@@ -17,6 +17,8 @@ export const EXIT = {
   outcomeUnknown: 7,
   declined: 8,
   inconclusive: 9,
+  /** Only for a feed, whose supervisor restarts it. This is EX_SOFTWARE of sysexits.h. */
+  crashed: 70,
   /** Only for `serve --supervised`. These are EX_TEMPFAIL and EX_CONFIG of sysexits.h. */
   tryAgain: 75,
   operatorNeeded: 78,

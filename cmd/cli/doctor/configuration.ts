@@ -8,7 +8,14 @@ import { pendingFeatures } from '../../shared/status/pending-upgrade.ts';
 import { type Finding, ok, warn } from './finding.ts';
 import type { Cluster } from './subjects.ts';
 
-/** Earlier versions are end-of-life. */
+/** The end of support of each major version of Node.js. That of earlier versions has passed. */
+const NODE_SUPPORT_ENDS: Readonly<Record<number, string>> = {
+  22: '2027-04-30',
+  23: '2025-06-01',
+  24: '2028-04-30',
+  25: '2026-06-01',
+  26: '2029-04-30',
+};
 const NODE_MAJOR_MIN = 22;
 
 export function configurationFindings({ config, isNew, hasOtherMembers }: CheckedConfig): readonly Finding[] {
@@ -33,9 +40,11 @@ export function voterFindings(voters: number, has: string): readonly Finding[] {
 }
 
 /** `nodeVersion` has the form `v26.1.0`. */
-export function machineVersionFindings(nodeVersion: string): readonly Finding[] {
+export function machineVersionFindings(nodeVersion: string, nowMs = Date.now()): readonly Finding[] {
   const message = `ledgerline ${VERSION} on Node.js ${nodeVersion.slice(1)}`;
-  const isOld = Number.parseInt(nodeVersion.slice(1), 10) < NODE_MAJOR_MIN;
+  const major = Number.parseInt(nodeVersion.slice(1), 10);
+  const end = NODE_SUPPORT_ENDS[major];
+  const isOld = end === undefined ? major < NODE_MAJOR_MIN : nowMs > Date.parse(end);
   return [isOld ? warn(`${message}, which is end-of-life`, 'install Node.js 26') : ok(message)];
 }
 

@@ -1,6 +1,7 @@
 // What a webhook shares with a mirror: the metrics and probes of `--listen`, the progress bar, outages and signals.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
+import { readFile } from 'node:fs/promises';
 import type { ServerResponse } from 'node:http';
 import { after, before, describe, test } from 'node:test';
 import { freePorts } from '../../../cmd/testkit/dev-cluster.ts';
@@ -129,6 +130,18 @@ describe('a feed', { skip: needs('PostgreSQL') }, () => {
       return feeds.every(({ code }) => code !== undefined);
     });
     for (const feed of feeds) await feed.exits(3);
+  });
+
+  test('exits after a crash with a status that its unit restarts', async (context) => {
+    const { spawn } = await memoryWebhook(context, 'crashed', urlOf(postgres));
+    const unit = await readFile('deploy/systemd/ledgerline-feed@.service', 'utf8');
+    assert.match(unit, /^Restart=always\nRestartPreventExitStatus=1 2$/m);
+    for (const crash of ['throw Error("planted")', 'Promise.reject(Error("planted"))']) {
+      const instance = spawn('', [process.execPath, '--import', `data:text/javascript,process.on("SIGUSR2",()=>{${crash}})`]);
+      await instance.logs(/"state":"(?:live|waiting)"/);
+      instance.kill('SIGUSR2');
+      await instance.exits(70, /Error: planted\n +at /);
+    }
   });
 
   test('writes nothing if its port is busy', async (context) => {

@@ -19,6 +19,7 @@ const EXIT_MEANINGS: Readonly<Record<ExitCode, string>> = {
   7: 'The outcome is unknown. Resubmit with the same key, or run `ledgerline resolve KEY`.',
   8: 'An account operation was declined. No money moved, and the key is used.',
   9: 'Inconclusive: a `chaos` run proved nothing or could not be carried out, or the source of `reconcile` may lack commits.',
+  70: 'Only from a mirror, a webhook or a publisher: it has crashed, and should be restarted.',
   75: 'Only from `serve --supervised`: restart the node.',
   78: 'Only from `serve --supervised`: an operator must intervene.',
   130: 'Interrupted by a signal.',

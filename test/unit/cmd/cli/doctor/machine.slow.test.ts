@@ -249,7 +249,12 @@ test('a low open-file limit and an unsupported Node.js version are reported', { 
   await new Promise((resolve) => child.stdout.once('data', resolve));
   assert.match(summary(await openFilesFindings({ pid: child.pid })), /^WARN 100 files and connections may be open: allow 4096/);
   assert.match(summary(machineVersionFindings('v20.19.0')), /^WARN .*Node\.js 20\.19\.0, which is end-of-life/);
-  assert.match(summary(machineVersionFindings('v26.1.0')), /^OK /);
+  const endedOn = (day: string) =>
+    [22, 23, 24, 25, 26, 27].filter((major) => summary(machineVersionFindings(`v${major}.1.0`, Date.parse(day))).startsWith('WARN'));
+  assert.deepEqual(['2027-04-30', '2027-05-01'].map(endedOn), [
+    [23, 25],
+    [22, 23, 25],
+  ]);
 });
 
 test('accounts.memory is compared with the memory limit', async (context) => {
