@@ -88,7 +88,7 @@ export const FEED_EVENTS: EventMeanings = {
   ],
   'webhook-without-checkpoint': [
     'warn',
-    'The database has no checkpoint, so the webhook starts at `offset`. Unless this is its first start, check the database: transactions may be skipped or repeated.',
+    'The database has no checkpoint, so the webhook starts at `offset`. Unless this is its first start, check the database: transactions are repeated.',
   ],
   'publisher-started': ['info', 'The publisher starts with these settings.'],
   'publisher-prefix-outside-grant': ['warn', 'As `webhook-prefix-outside-grant`.'],
@@ -98,7 +98,14 @@ export const FEED_EVENTS: EventMeanings = {
   'publisher-resumed': ['info', 'The NATS stream already has the events up to `offset`, so they are not sent again.'],
   'publisher-oversize': ['warn', 'The broker refused the event at `offset` as too large, and has received a reference instead.'],
   'publisher-topic-unchecked': ['warn', 'The publisher cannot read the settings of the Kafka topic. Check that it is not compacted.'],
-  'publisher-stream-unbatched': ['warn', 'The replicated NATS stream lacks `allow_atomic`, so it gets one event for each round trip.'],
+  'publisher-stream-unbatched': [
+    'warn',
+    'The NATS stream is replicated without `allow_atomic`, or its server is old. It gets one event for each round trip.',
+  ],
+  'publisher-stream-unchecked': [
+    'warn',
+    'The NATS stream has `republish`, and the publisher may not check that no other stream stores those subjects.',
+  ],
   'publisher-stream-truncated': [
     'error',
     'The NATS stream has lost the acknowledged messages from `sequence` on. Nothing is sent until `ledgerline publish move`.',

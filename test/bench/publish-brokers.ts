@@ -73,7 +73,7 @@ async function delayed(scope: CleanupScope, addresses: readonly string[], ms: nu
 
 export const BROKERS: Readonly<Record<string, (scope: CleanupScope) => Promise<BenchBroker>>> = {
   async nats(scope) {
-    const broker = await startNats(scope);
+    const broker = await startNats(scope, { program: CURRENT_NATS });
     return { ...broker, goal: USUAL_GOAL, subscribe: natsSubscriber(scope, broker.url, broker.call) };
   },
 

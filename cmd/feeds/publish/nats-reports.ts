@@ -7,16 +7,24 @@ import { firstLostOffset, readLoss, replayHint, writeAcknowledged, writeLoss } f
 import { Refusal } from './broker.ts';
 import type { LossReports } from './nats-history.ts';
 
-/** Returns a function that logs the warning at its first call. */
-export function unbatchedWarning(stream: string, log: Logger): () => void {
-  let isHinted = false;
-  return () => {
-    if (isHinted) return;
-    isHinted = true;
-    log.warn(
-      { event: 'publisher-stream-unbatched', stream },
-      'the replicated stream gets one event for each round trip: set allow_atomic on it, once all its servers run NATS 2.12.1 or newer',
-    );
+export type StreamWarning = 'unbatched' | 'unchecked';
+
+/** Returns a function that logs each warning at its first call. */
+export function streamWarnings(stream: string, log: Logger): (warning: StreamWarning) => void {
+  const logged = new Set<StreamWarning>();
+  return (warning) => {
+    if (logged.has(warning)) return;
+    logged.add(warning);
+    if (warning === 'unbatched')
+      log.warn(
+        { event: 'publisher-stream-unbatched', stream },
+        'the stream gets one event for each round trip: run NATS 2.12.1 or newer on all its servers, and then set allow_atomic on it',
+      );
+    else
+      log.warn(
+        { event: 'publisher-stream-unchecked', stream },
+        'the stream has republish, and another stream that stores those subjects would drop every event: let the user publish to $JS.API.STREAM.NAMES to check that',
+      );
   };
 }
 

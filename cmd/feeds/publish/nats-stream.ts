@@ -8,13 +8,16 @@ import { errors, headers, type Msg, type NatsConnection } from '@nats-io/transpo
 import { type BrokerConnection, BrokerError, ID_HEADER, type Message, type MessageBatch, Refusal, reasonOf, TooLarge } from './broker.ts';
 import type { NatsTarget } from './broker-target.ts';
 import type { StoredEvent, StreamHistory, StreamState } from './nats-history.ts';
+import { overlaps, type Republish, republishedAs } from './nats-subjects.ts';
 
 /** The `err_code` values of the JetStream API. */
-const ERROR = { noMessage: 10037, tooLarge: 10054, noStream: 10059, otherStream: 10060, longBatch: 10199 };
+const ERROR = { noMessage: 10037, tooLarge: 10054, noStream: 10059, longBatch: 10199 };
 /** Those of a wrong last id and of a wrong last sequence. */
 const CONFLICTS = [10070, 10071, 10164];
 /** A cluster drops requests during an election. While one is unanswered, the stream is described at this interval. */
 const POLL_MS = 1_000;
+/** An earlier server stores the conditions of a message. A mirror checks them again, and stalls at a broken chain. */
+const CHAIN_VERSION_MIN = '2.11.5';
 
 interface StreamConfig {
   readonly storage: string;
@@ -24,10 +27,14 @@ interface StreamConfig {
   readonly no_ack?: boolean;
   readonly persist_mode?: string;
   readonly subject_transform?: object;
+  readonly subjects?: readonly string[];
+  readonly republish?: Republish;
 }
 
 interface Reply {
   readonly error?: { readonly err_code: number; readonly description: string };
+  readonly stream?: string;
+  readonly streams?: readonly string[] | null;
   readonly seq?: number;
   readonly duplicate?: boolean;
   readonly created?: string;
@@ -40,6 +47,9 @@ interface Reply {
 /** The stream has another writer or another leader, so the position must be read again. */
 class Conflict extends Refusal {}
 
+/** The user lacks a permission. */
+class Denial extends BrokerError {}
+
 /** Why a stream could acknowledge an event and not keep it under its subject. */
 function flawOf({ storage, retention, no_ack, persist_mode, subject_transform }: StreamConfig): string | undefined {
   if (storage !== 'file') return `${storage} storage`;
@@ -51,7 +61,8 @@ function flawOf({ storage, retention, no_ack, persist_mode, subject_transform }:
 
 const subjectHint = ({ stream, subject }: NatsTarget): string =>
   `check --subject, and that the stream ${stream} has the subject ${subject}.>`;
-const leaderOf = ({ cluster }: Reply): string => `${cluster?.leader} ${cluster?.leader_since}`;
+/** A leader also drops its requests when the stream gets other replicas. */
+const leaderOf = ({ cluster, config }: Reply): string => `${cluster?.leader} ${cluster?.leader_since} ${config?.num_replicas}`;
 
 /** What is known about the stream. It stays true for as long as the lease lasts and every write succeeds. */
 interface Position extends StreamState {
@@ -74,6 +85,7 @@ export class StreamConnection implements BrokerConnection {
   #position: Position | undefined;
   /** As last read, usually by the probe. An operator can add replicas or `allow_atomic` while every write succeeds. */
   #config: StreamConfig | undefined;
+  #isRepublishUnchecked = false;
   /** The conditions cover the whole stream, so the batches of all partitions take turns. */
   #turn: Promise<unknown> = Promise.resolve();
 
@@ -102,6 +114,17 @@ export class StreamConnection implements BrokerConnection {
     return sending;
   }
 
+  /** Whether a batch of plain messages can be in flight at once. */
+  acceptsChains({ isReplicated }: StreamState): boolean {
+    // A replica that has restarted can lack the id that a chain expects, and would silently skip all later messages.
+    return !isReplicated && (this.#nats.info?.version ?? '').localeCompare(CHAIN_VERSION_MIN, 'en', { numeric: true }) >= 0;
+  }
+
+  /** Whether the user may not list the streams, which `republish` needs to be checked. */
+  get isRepublishUnchecked(): boolean {
+    return this.#isRepublishUnchecked;
+  }
+
   check() {
     return this.#history.read(() => this.#readState());
   }
@@ -118,11 +141,29 @@ export class StreamConnection implements BrokerConnection {
         'create it with file storage, limits retention and the defaults for the rest',
       );
     this.#config = config;
+    await this.#checkRepublish(config);
     const isReplicated = config.num_replicas > 1;
     // A server without a quorum responds with the state of its own replica.
     if (isReplicated && cluster?.leader === undefined)
       throw new BrokerError(`the stream ${stream} has no leader`, 'check that a majority of its servers run, and reach each other');
     return { created, sequence: state.last_seq, isReplicated, config, leader: leaderOf(reply) };
+  }
+
+  /** NATS republishes the conditions too, so a stream that stores those subjects would refuse every event. */
+  async #checkRepublish({ republish }: StreamConfig): Promise<void> {
+    const subject = republish && republishedAs(`${this.#target.subject}.*`, republish);
+    if (subject === undefined || this.#isRepublishUnchecked) return;
+    const request = { subject: '$JS.API.STREAM.NAMES', data: Buffer.from(JSON.stringify({ subject })) };
+    const reply = await this.#request(request).catch((error: unknown) => (error instanceof Denial ? undefined : Promise.reject(error)));
+    this.#isRepublishUnchecked = reply === undefined;
+    if (reply?.error !== undefined) throw this.#refusal(reply.error);
+    const [other] = reply?.streams ?? [];
+    if (other === undefined) return;
+    this.#position = undefined;
+    throw new BrokerError(
+      `the stream ${this.#target.stream} has republish into the stream ${other}, which would drop every event for its Nats-Expected headers`,
+      `remove republish, or that subject from ${other}, and give ${other} the source ${this.#target.stream} instead`,
+    );
   }
 
   async #attempt(batch: MessageBatch, lease: AbortSignal): Promise<number> {
@@ -134,6 +175,10 @@ export class StreamConnection implements BrokerConnection {
     const position: Position = cached?.lease.aborted === false ? cached : { ...(await this.check()), lease, stored: new Map() };
     if (this.#history.isBehind(position))
       throw new Conflict(`the stream ${this.#target.stream} is behind a sequence that it has reported`, "check the servers' logs");
+    // No two streams share a subject, so this proves which one the messages reach.
+    const subject = `${this.#target.subject}.${partition}`;
+    if (!position.config.subjects?.some((pattern) => overlaps(pattern, subject)))
+      throw new Refusal(`the stream ${this.#target.stream} lacks the subject ${subject}`, subjectHint(this.#target));
     const remembered = isNotice ? undefined : position.stored.get(source);
     const event = remembered === undefined ? await this.#findLastEvent(batch, position) : undefined;
     const storedOffset = remembered ?? (await batch.storedThrough(event?.body));
@@ -150,7 +195,7 @@ export class StreamConnection implements BrokerConnection {
       this.#history.remember(partition, { created: position.created, sequence, generation, body: last.body });
     }
     // After a failure within a chain, the stream may have more than `count` messages of it.
-    if (count === messages.length || position.isReplicated) this.#position = { ...position, sequence };
+    if (count === messages.length || !this.acceptsChains(position)) this.#position = { ...position, sequence };
     return count;
   }
 
@@ -185,7 +230,6 @@ export class StreamConnection implements BrokerConnection {
         const fields = headers();
         fields.append(ID_HEADER, id);
         fields.append('Nats-Msg-Id', `${prefix}.${at}${idSuffix}`);
-        if (at === 0) fields.append('Nats-Expected-Stream', this.#target.stream);
         if (kind === 'chain' || at === 0) fields.append('Nats-Expected-Last-Sequence', String(position.sequence + at));
         if (kind === 'chain' && at > 0) fields.append('Nats-Expected-Last-Msg-Id', `${prefix}.${at - 1}`);
         if (kind === 'atomic') fields.append('Nats-Batch-Id', prefix);
@@ -195,8 +239,9 @@ export class StreamConnection implements BrokerConnection {
       });
     const isAtomic = position.config.allow_atomic === true && messages.length > 1;
     const count = isAtomic ? await this.#writeAtomically(writesOf('atomic', messages), position) : 0;
-    // A replica that has restarted can lack the id that a chain expects, and would silently skip all later messages.
-    return count > 0 ? count : this.#writeChain(writesOf('chain', position.isReplicated ? messages.slice(0, 1) : messages), position);
+    if (count > 0) return count;
+    const chain = writesOf('chain', this.acceptsChains(position) ? messages : messages.slice(0, 1));
+    return this.#whilePolling(this.#writeChain(chain, position), position);
   }
 
   /** Returns 0 after a refusal, which stores nothing. Plain writes then store what fits, or show the exact cause. */
@@ -219,7 +264,7 @@ export class StreamConnection implements BrokerConnection {
     const counts: Promise<number>[] = [];
     for (const [at, write] of writes.entries()) {
       if (at > 0 && at < writes.length - 1 && position.config.retention !== 'workqueue') this.#writeUnacknowledged(write);
-      else counts.push(this.#requestPolling(write, position).then((reply) => this.#acknowledged(reply, at + 1, position)));
+      else counts.push(this.#request(write).then((reply) => this.#acknowledged(reply, at + 1, position)));
     }
     const results = await Promise.allSettled(counts);
     if (results[0]?.status === 'rejected') throw results[0].reason;
@@ -227,8 +272,9 @@ export class StreamConnection implements BrokerConnection {
   }
 
   /** Returns `count` if the reply acknowledges that many messages after the position. */
-  #acknowledged({ seq, duplicate, error }: Reply, count: number, position: Position): number {
+  #acknowledged({ stream, seq, duplicate, error }: Reply, count: number, position: Position): number {
     if (error !== undefined) throw this.#refusal(error);
+    if (stream !== this.#target.stream) throw new Refusal('its subject belongs to another stream', subjectHint(this.#target));
     if (seq !== position.sequence + count || duplicate === true) throw this.#conflict(`it has the sequence ${seq}`);
     return count;
   }
@@ -241,22 +287,35 @@ export class StreamConnection implements BrokerConnection {
     }
   }
 
-  /**
-   * A leader that loses its role never responds, so the wait ends once the stream has another than `position`. Without
-   * a position, the request is itself a description, and any poll can answer it. A slow server is never cut off.
-   */
+  /** Without a position, the request is itself a description, and any poll can answer it. */
   #requestPolling(write: Write, position?: Position): Promise<Reply> {
-    if (position?.isReplicated === false) return this.#request(write);
+    const reply = this.#request(write);
+    return position === undefined ? this.#race(reply, (polled) => polled) : this.#whilePolling(reply, position);
+  }
+
+  /**
+   * A leader that loses its role never responds, so the wait ends once the stream has another than `position`. A slow
+   * server is never cut off.
+   */
+  #whilePolling<T>(pending: Promise<T>, position: Position): Promise<T> {
+    return this.#race(pending, (polled) =>
+      leaderOf(polled) === position.leader
+        ? undefined
+        : Promise.reject(new Conflict('the stream has lost its leader', "check the servers' logs")),
+    );
+  }
+
+  /** Describes the stream until `pending` settles, or `outcomeOf` a description is defined. */
+  #race<T>(pending: Promise<T>, outcomeOf: (polled: Reply) => T | Promise<T> | undefined): Promise<T> {
     let timer: NodeJS.Timeout;
-    const polled = new Promise<Reply>((resolve, reject) => {
+    const polled = new Promise<T>((resolve, reject) => {
       const poll = async (): Promise<void> => {
-        const reply = await this.#request(this.#info);
-        if (position === undefined) resolve(reply);
-        else if (leaderOf(reply) !== position.leader) reject(new Conflict('the stream has lost its leader', "check the servers' logs"));
+        const outcome = outcomeOf(await this.#request(this.#info));
+        if (outcome !== undefined) Promise.resolve(outcome).then(resolve, reject);
       };
       timer = setInterval(() => poll().catch(() => {}), POLL_MS);
     });
-    return Promise.race([this.#request(write), polled]).finally(() => clearInterval(timer));
+    return Promise.race([pending, polled]).finally(() => clearInterval(timer));
   }
 
   async #request({ subject, data, headers: fields }: Write): Promise<Reply> {
@@ -268,7 +327,7 @@ export class StreamConnection implements BrokerConnection {
       const reason = reasonOf(cause);
       if (reason.includes('max_payload')) throw new TooLarge("with its headers it exceeds the server's max_payload", 'max_payload');
       if (/permissions violation/i.test(reason))
-        throw new BrokerError(`NATS refused a request: ${reason}`, 'give the user the permissions that docs/brokers.md lists');
+        throw new Denial(`NATS refused a request: ${reason}`, 'give the user the permissions that docs/brokers.md lists');
       if (!(cause instanceof errors.RequestError && cause.isNoResponders())) throw cause;
       if (fields === undefined) throw new BrokerError('JetStream does not respond', 'enable it on the server, and for the account');
       throw new BrokerError(`no stream responds on the subject ${subject}`, `if no election is in progress, ${subjectHint(this.#target)}`);
@@ -282,7 +341,6 @@ export class StreamConnection implements BrokerConnection {
     if (code === ERROR.tooLarge)
       return new TooLarge(`with its headers it exceeds the max_msg_size of the stream ${stream}`, 'max_msg_size');
     if (code === ERROR.noStream) return new BrokerError(`NATS has no stream ${stream}`, `create it, with the subject ${subject}.>`);
-    if (code === ERROR.otherStream) return new Refusal('its subject belongs to another stream', subjectHint(this.#target));
     // The server may be cut off from its cluster, so the next attempt uses another.
     return new BrokerError(`the stream ${stream} responded: ${description}`, "check the stream's limits, and the server's disk and log");
   }

@@ -6,12 +6,13 @@ import { connect, errors, jwtAuthenticator, type NodeConnectionOptions } from '@
 import { addressText, BrokerError, type Connect, type ConnectionSettings, reasonOf } from './broker.ts';
 import type { NatsTarget } from './broker-target.ts';
 import type { StreamHistory } from './nats-history.ts';
+import type { StreamWarning } from './nats-reports.ts';
 import { StreamConnection } from './nats-stream.ts';
 
 /** This many unanswered pings close a connection. They queue behind a batch, so they share its timeout. */
 const PINGS_MAX = 3;
 
-export function natsConnector(target: NatsTarget, history: StreamHistory, onUnbatched: () => void): Connect {
+export function natsConnector(target: NatsTarget, history: StreamHistory, warn: (warning: StreamWarning) => void): Connect {
   const silent = new Set<string>();
   return async (settings) => {
     const address = addressText(settings);
@@ -27,11 +28,12 @@ export function natsConnector(target: NatsTarget, history: StreamHistory, onUnba
       throw new BrokerError(`NATS refused the credentials: ${reasonOf(cause)}`, 'check --credentials-file');
     });
     const stream = new StreamConnection(nats, target, history, settings.acknowledgementMs);
-    const { isReplicated, config } = await stream.check().catch((error: unknown) => {
+    const state = await stream.check().catch((error: unknown) => {
       stream.close();
       throw error;
     });
-    if (isReplicated && config.allow_atomic !== true) onUnbatched();
+    if (!stream.acceptsChains(state) && state.config.allow_atomic !== true) warn('unbatched');
+    if (stream.isRepublishUnchecked) warn('unchecked');
     return stream;
   };
 }

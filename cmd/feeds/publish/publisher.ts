@@ -14,7 +14,7 @@ import { destinationOf, type Target } from './broker-target.ts';
 import { type EventMessage, messageEncoder, referenceTo } from './event-message.ts';
 import { LastEvents } from './last-event.ts';
 import { StreamHistory } from './nats-history.ts';
-import { checkNoLoss, lossReports, unbatchedWarning } from './nats-reports.ts';
+import { checkNoLoss, lossReports, streamWarnings } from './nats-reports.ts';
 
 /** One batch is in flight while the next is read. */
 const PENDING_MAX = 2 * BATCH_MESSAGES_MAX;
@@ -64,7 +64,7 @@ async function loadConnector(delivery: Delivery, target: Target, log: Logger): P
   if (target.broker === 'rabbitmq') return (await import('./rabbitmq.ts')).rabbitConnector(target);
   const isContinued = async (): Promise<boolean> => (await previousDestination(delivery)) === destinationOf(target);
   const history = new StreamHistory({ isContinued, ...lossReports(delivery, log) });
-  return (await import('./nats.ts')).natsConnector(target, history, unbatchedWarning(target.stream, log));
+  return (await import('./nats.ts')).natsConnector(target, history, streamWarnings(target.stream, log));
 }
 
 interface PublisherParts {

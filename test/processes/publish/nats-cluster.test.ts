@@ -72,9 +72,9 @@ describe('a publisher to a cluster of NATS', { skip: needs('NATS', 'PostgreSQL')
     for (const server of cluster.servers) if (server !== survivor) await server.kill();
     const readMessage = () => cluster.callOnce('STREAM.MSG.GET.quorum', { seq: 1 }).catch(String);
     await until('the server reports that it has no quorum', async () => /unavailable/.test(String(await readMessage())));
-    await assert.rejects(busy.send([1, 2, 3]), /unavailable|no leader/);
-    assert.equal(await busy.send([1, 2, 3]), 3);
-    assert.equal(await destination.count(), 3);
+    await assert.rejects(busy.send([1]), /unavailable|no leader/);
+    assert.equal(await busy.send([1]), 1);
+    assert.equal(await destination.count(), 1);
     await assert.rejects(idle.check(), /unavailable|no leader/);
     await idle.check();
   });

@@ -52,6 +52,25 @@ describe('a publisher to three replicas', { concurrency: 2 }, () => {
     });
 
     // The batch used to wait for its timeout, and then failed.
+    test(`fails no batch when a stream of ${version} goes from one replica to three`, { skip }, async (context) => {
+      const scope = scopeOf(context);
+      const cluster = await startNatsCluster(scope, { program });
+      const destination = await cluster.create('grown', { num_replicas: 1 });
+      const proxy = await startProxy(scope, (await cluster.rolesOf('grown')).leader.address);
+      const { send } = linkTo(scope, 'grown', [proxy.address]);
+      await send([1]);
+      proxy.holdNextWrite();
+      const dropped = send([2]);
+      const update = { name: 'grown', subjects: ['grown.>'], storage: 'file', num_replicas: 3 };
+      // The batch can also meet the election. Only its timeout would be a pause.
+      await Promise.all([
+        dropped.catch((error) => assert.match(error.message, /leader|unavailable/)),
+        cluster.callOnce('STREAM.UPDATE.grown', update),
+      ]);
+      await until('the event is stored', () => send([2]).then(Boolean, () => false));
+      assert.equal(await destination.count(), 2);
+    });
+
     test(`fails no batch whose message a leader of ${version} delays or drops`, { skip }, async (context) => {
       const scope = scopeOf(context);
       const cluster = await startNatsCluster(scope, { program });

@@ -4,44 +4,51 @@ import { once } from 'node:events';
 import { after, before, describe, test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
 import { startNats, type TestNats } from '../../support/brokers/nats.ts';
-import { needs } from '../../support/prerequisites.ts';
+import { CURRENT_NATS, needs } from '../../support/prerequisites.ts';
 import { type CleanupScope, Cleanups } from '../../support/processes.ts';
 import { linkTo } from './nats-link.ts';
 import { range, scopeOf } from './publishers.ts';
 
 const isDown = () => Promise.reject(new Error('the database is down'));
 
-describe('a publisher whose checkpoint is behind a NATS stream', { skip: needs('NATS') }, () => {
+describe('a publisher whose checkpoint is behind a NATS stream', { skip: needs('NATS', 'a current NATS') }, () => {
   const cleanups = new Cleanups();
   let broker: TestNats;
+  /** Its restored streams keep their creation time. It gets one message of each batch. */
+  let oldBroker: TestNats;
   let streamCount = 0;
   before(async () => {
-    broker = await startNats(cleanups);
+    broker = await startNats(cleanups, { program: CURRENT_NATS });
+    oldBroker = await startNats(cleanups);
   });
   after(() => cleanups.run());
 
-  async function streamOf(context: CleanupScope, settings: object = { retention: 'workqueue' }) {
+  async function streamOf(context: CleanupScope, settings: object = { retention: 'workqueue' }, server = broker) {
     const name = `stream${++streamCount}`;
-    const destination = await broker.create(name, settings);
+    const destination = await server.create(name, settings);
     const read = async () => (await destination.read()).map(({ body }) => Number(body));
     return {
       name,
       read,
-      link: (onTruncated?: (sequence: number) => void) => linkTo(scopeOf(context), name, [new URL(broker.url).host], onTruncated),
+      link: (onTruncated?: (sequence: number) => void) => linkTo(scopeOf(context), name, [new URL(server.url).host], onTruncated),
       /** Returns the stored offsets and deletes them, as the consumer of a work queue does. */
       async consume() {
         const offsets = await read();
-        await broker.call(`STREAM.PURGE.${name}`);
+        await server.call(`STREAM.PURGE.${name}`);
         return offsets;
       },
       async recreate() {
-        await broker.call(`STREAM.DELETE.${name}`);
-        await broker.create(name, settings);
+        await server.call(`STREAM.DELETE.${name}`);
+        await server.create(name, settings);
       },
     };
   }
 
   type Link = ReturnType<typeof linkTo>;
+
+  async function sendAll(send: Link['send'], offsets: readonly number[], partition = 1): Promise<void> {
+    for (let count = 0; count < offsets.length; ) count += await send(offsets.slice(count), { partition });
+  }
 
   /** Each makes the publisher read the stream again, which no longer shows offsets 1 and 2 of partition 1. */
   const INTERRUPTIONS: Record<string, (link: Link, stream: string) => Promise<unknown>> = {
@@ -174,32 +181,32 @@ describe('a publisher whose checkpoint is behind a NATS stream', { skip: needs('
   // A restored stream keeps its creation time. Only a work queue needs the probe to show the lower sequence.
   for (const retention of ['limits', 'workqueue'])
     test(`skips nothing in a stream with ${retention} retention that was restored and refilled`, async (context) => {
-      const stream = await streamOf(context, { retention });
+      const stream = await streamOf(context, { retention }, oldBroker);
       const losses: number[] = [];
       const { send, regainLease, check } = stream.link((sequence) => losses.push(sequence));
       await send([1]);
-      const restore = await broker.snapshot(stream.name);
-      await send([2, 3]);
+      const restore = await oldBroker.snapshot(stream.name);
+      await sendAll(send, [2, 3]);
       regainLease();
       await restore();
       if (retention === 'workqueue') await check();
-      await stream.link().send([11, 12, 13], { partition: 2 });
-      await send([2, 3, 4]);
+      await sendAll(stream.link().send, [11, 12, 13], 2);
+      await sendAll(send, [2, 3, 4]);
       assert.deepEqual(await stream.read(), [1, 11, 12, 13, 2, 3, 4]);
       assert.deepEqual(losses, retention === 'workqueue' ? [2] : []);
     });
 
   test("skips none of a rival's events that a restore has removed from a work queue", async (context) => {
-    const stream = await streamOf(context);
+    const stream = await streamOf(context, undefined, oldBroker);
     const losses: number[] = [];
     const { send, regainLease } = stream.link((sequence) => losses.push(sequence));
     await send([11], { partition: 2 });
-    const restore = await broker.snapshot(stream.name);
-    await stream.link().send([1, 2]);
+    const restore = await oldBroker.snapshot(stream.name);
+    await sendAll(stream.link().send, [1, 2]);
     assert.equal(await send([1, 2]), 2);
     regainLease();
     await restore();
-    await send([1, 2, 3]);
+    await sendAll(send, [1, 2, 3]);
     assert.deepEqual(await stream.read(), [11, 1, 2, 3]);
     assert.deepEqual(losses, [2]);
   });

@@ -4,7 +4,7 @@ import { after, before, describe, test } from 'node:test';
 import { startNats, type TestNats } from '../../support/brokers/nats.ts';
 import { natsOperator } from '../../support/brokers/nats-operator.ts';
 import { TestPostgres } from '../../support/postgres.ts';
-import { needs } from '../../support/prerequisites.ts';
+import { CURRENT_NATS, needs } from '../../support/prerequisites.ts';
 import { Cleanups } from '../../support/processes.ts';
 import { checkCredentials, checkFull, PASSWORD, testAccess, testOutages, testRefusals } from './broker-scenarios.ts';
 import { testFeed } from './feed-scenarios.ts';
@@ -36,7 +36,9 @@ describe('a publisher to NATS', { skip: needs('NATS', 'PostgreSQL') }, () => {
       await shop.checkComplete();
     });
 
-    test('stores no part of a batch that another writer has overtaken', (context) => overtakenBatch(context, rig));
+    test('stores no part of a batch that another writer has overtaken', { skip: needs('a current NATS') }, async (context) =>
+      overtakenBatch(context, { ...rig, broker: await startNats(context, { program: CURRENT_NATS }) }),
+    );
 
     test('waits while the stream is full', async (context) => {
       const destination = await rig.broker.create('full', { max_msgs: 25, discard: 'new' });
@@ -71,7 +73,7 @@ describe('a publisher to NATS', { skip: needs('NATS', 'PostgreSQL') }, () => {
 
     test('stores nothing in another stream that has its subject', async (context) => {
       const other = await rig.broker.create('other');
-      await retries((await shopOf(context, rig, { name: 'misrouted' })).start('--subject other'), /other|stream/);
+      await retries((await shopOf(context, rig, { name: 'misrouted' })).start('--subject other'), /lacks the subject other.1/);
       assert.equal(await other.count(), 0);
     });
 

@@ -25,8 +25,9 @@ const SCENARIOS = {
     run: async (scope: CleanupScope, parts: Parts) => killedBroker(scope, { ...parts, broker: await startNats(scope) }),
   },
   overtakenBatch: {
-    skip: needs('NATS'),
-    run: async (scope: CleanupScope, parts: Parts) => overtakenBatch(scope, { ...parts, broker: await startNats(scope) }),
+    skip: needs('a current NATS'),
+    run: async (scope: CleanupScope, parts: Parts) =>
+      overtakenBatch(scope, { ...parts, broker: await startNats(scope, { program: CURRENT_NATS }) }),
   },
   overtakenAtomicBatch: {
     skip: needs('a current NATS'),
