@@ -2,6 +2,7 @@
 import { publisherOf } from '../processes/publish/publishers.ts';
 import type { BrokerMessage } from './brokers/broker.ts';
 import { startNats } from './brokers/nats.ts';
+import { CURRENT_NATS } from './prerequisites.ts';
 import type { CleanupScope } from './processes.ts';
 
 /** The filters are stored with the checkpoint. */
@@ -22,9 +23,10 @@ export async function publishThrough(
   offset: number,
   { main, url, database, isLost = false }: Readonly<Record<'main' | 'url' | 'database', string>> & { readonly isLost?: boolean },
 ): Promise<Published> {
-  const rig = { broker: await startNats(scope), databases: [database, database], program: main } as const;
-  const { start, waitFor, destination } = await publisherOf(scope, rig, { name: 'events', url });
-  if (!isLost) await rig.broker.append('events.earlier').then(() => rig.broker.call('STREAM.PURGE.events'));
+  const rig = { broker: await startNats(scope, { program: CURRENT_NATS }), databases: [database, database], program: main } as const;
+  // The sequence is beyond that of every earlier run.
+  const destination = await rig.broker.create('events', isLost ? {} : { first_seq: Date.now() });
+  const { start, waitFor } = await publisherOf(scope, rig, { name: 'events', url, destination });
   const instance = start(FLAGS);
   if (isLost) await instance.logs(/was not published: the stream has lost its messages/);
   const isStored = async () => (await destination.read()).some(({ body }) => JSON.parse(body).data.offset === offset);

@@ -16,6 +16,7 @@ const FIRST_ORIGIN = /^\d+$/;
 
 const lossKey = (name: DeliveryName, partition: number): string => `${prefixOf(name)}/loss/${partition}`;
 const acknowledgedKey = (name: DeliveryName, partition: number): string => `${prefixOf(name)}/acknowledged/${partition}`;
+const sequenceKey = (name: DeliveryName): string => `${prefixOf(name)}/sequence`;
 
 /** The loss since the last move of the partition, if there is one. */
 export async function readLoss(records: Records, name: DeliveryName, partition: number): Promise<StreamLoss | undefined> {
@@ -63,6 +64,20 @@ export async function keepLoss(records: Records, name: DeliveryName, partition: 
 export async function writeAcknowledged(records: Records, name: DeliveryName): Promise<void> {
   for (const [partition, origin] of await readOrigins(records, name))
     if (!FIRST_ORIGIN.test(origin)) await records.set(acknowledgedKey(name, partition), origin);
+}
+
+/** The last sequence that was seen in this stream, or 0. */
+export async function readSequence(records: Records, name: DeliveryName, destination: string): Promise<number> {
+  const stored = JSON.parse((await records.get(sequenceKey(name))) ?? '{}');
+  return stored.destination === destination ? stored.sequence : 0;
+}
+
+export function writeSequence(
+  records: Records,
+  name: DeliveryName,
+  seen: { readonly destination: string; readonly sequence: number },
+): Promise<void> {
+  return records.set(sequenceKey(name), JSON.stringify(seen));
 }
 
 async function readOrigins(records: Records, name: DeliveryName): Promise<ReadonlyMap<number, string>> {

@@ -23,6 +23,9 @@ export interface LossReports {
   /** Takes the first lost sequence, and whether this instance has seen that message stored. */
   lost(loss: { readonly sequence: number; readonly isWitnessed: boolean }): void;
   acknowledged(generation: string): void;
+  /** The sequence that an instance has last saved for this stream, or 0 if the checkpoints do not rely on it. */
+  savedSequence(): Promise<number>;
+  saveSequence(sequence: number): Promise<void>;
   /** Rejects while a loss is not recorded. No write may follow, because it would hide the loss from a successor. */
   flush(): Promise<void>;
 }
@@ -35,6 +38,10 @@ export class StreamHistory {
   #behindSinceMs: number | undefined;
   /** The state that showed the last loss. A request that began before that report proves nothing after it. */
   #loss: StreamState | undefined;
+  /** The sequence that this instance has last loaded or saved. */
+  #saved: number | undefined;
+  /** Whether only an earlier instance has seen the highest sequence. */
+  #isInherited = false;
 
   constructor(reports: LossReports) {
     this.#reports = reports;
@@ -42,6 +49,7 @@ export class StreamHistory {
 
   /** Every read of the state goes through this, because later writes raise the sequence and hide a loss. */
   async read<State extends StreamState>(readState: () => Promise<State>): Promise<State> {
+    if (this.#saved === undefined) this.#inherit(await this.#reports.savedSequence());
     const [seen, loss, atMs] = [this.#seen, this.#loss, Date.now()];
     let state = await readState();
     const isEmptied =
@@ -58,8 +66,25 @@ export class StreamHistory {
     const isLost = isNew || (isEmptied && sequence === 0) || (isBehind && !isLagging);
     if (this.#loss === loss && isLost) this.#report(state, isNew ? 1 : sequence + 1);
     else if (this.#loss === loss) this.#seen = { created, sequence: Math.max(this.#seen.sequence, sequence), atMs };
+    this.#isInherited &&= this.isBehind(state);
     await this.#reports.flush();
     return state;
+  }
+
+  #inherit(sequence: number): void {
+    if (this.#saved !== undefined) return;
+    this.#saved = sequence;
+    this.#seen = { ...this.#seen, sequence };
+    this.#isInherited = sequence > 0;
+  }
+
+  /** Lets a later instance detect a loss that happens while none runs. A lower sequence follows the record of its loss. */
+  async save(): Promise<void> {
+    const { sequence } = this.#seen;
+    if (this.#saved === undefined || sequence === this.#saved) return;
+    await this.#reports.flush();
+    await this.#reports.saveSequence(sequence);
+    this.#saved = sequence;
   }
 
   /** Whether a higher sequence was seen. A write could then take the place of a lost message that is not reported yet. */
@@ -88,7 +113,7 @@ export class StreamHistory {
   }
 
   #report(state: StreamState, sequence: number): void {
-    this.#reports.lost({ sequence, isWitnessed: this.#seen.sequence > 0 });
+    this.#reports.lost({ sequence, isWitnessed: this.#seen.sequence > 0 && !this.#isInherited });
     this.#loss = { ...state };
     this.#seen = { created: state.created, sequence: state.sequence, atMs: Date.now() };
     this.#behindSinceMs = undefined;

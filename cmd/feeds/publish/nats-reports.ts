@@ -3,7 +3,15 @@
 import type { Logger } from 'pino';
 import type { Delivery } from '../delivery/delivery.ts';
 import { readRecords, writeRecords } from '../delivery/delivery-records.ts';
-import { firstLostOffset, readLoss, replayHint, writeAcknowledged, writeLoss } from '../delivery/stream-losses.ts';
+import {
+  firstLostOffset,
+  readLoss,
+  readSequence,
+  replayHint,
+  writeAcknowledged,
+  writeLoss,
+  writeSequence,
+} from '../delivery/stream-losses.ts';
 import { Refusal } from './broker.ts';
 import type { LossReports } from './nats-history.ts';
 
@@ -29,10 +37,20 @@ export function streamWarnings(stream: string, log: Logger): (warning: StreamWar
 }
 
 /** Logs each loss at once, and keeps it until the database has it. */
-export function lossReports(delivery: Delivery, log: Logger): Omit<LossReports, 'isContinued'> {
+export function lossReports(
+  delivery: Delivery,
+  { destination, isContinued }: { readonly destination: string } & Pick<LossReports, 'isContinued'>,
+  log: Logger,
+): LossReports {
   const unrecorded = new Set<Parameters<typeof writeLoss>[2]>();
   const generations = new Set<string>();
   return {
+    isContinued,
+    async savedSequence() {
+      if (!(await isContinued())) return 0;
+      return (await readRecords(delivery.database, (records) => readSequence(records, delivery, destination))) ?? 0;
+    },
+    saveSequence: (sequence) => writeRecords(delivery.database, (records) => writeSequence(records, delivery, { destination, sequence })),
     lost(loss) {
       log.error(
         { event: 'publisher-stream-truncated', sequence: loss.sequence },

@@ -1,4 +1,5 @@
 // One instance of a publisher: a delivery that sends batches of transactions to a broker (docs/brokers.md).
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { Batch, BatchContext, BatchHandler } from '@ledgerline/client/internal';
 import type { Logger } from 'pino';
 import { CommandError, describeError } from '../../shared/exit.ts';
@@ -18,6 +19,8 @@ import { checkNoLoss, lossReports, streamWarnings } from './nats-reports.ts';
 
 /** One batch is in flight while the next is read. */
 const PENDING_MAX = 2 * BATCH_MESSAGES_MAX;
+/** How long the probe and the shutdown wait for the database. The consumer reports its outages. */
+const DATABASE_MS_MAX = 1_000;
 
 export interface PublisherSettings extends LinkSettings {
   readonly oversize: 'stop' | 'reference';
@@ -37,13 +40,21 @@ export async function startPublisher(delivery: Delivery, settings: PublisherSett
       { event: 'publisher-destination-changed', destination: destinationOf(target), previous },
       'the new destination gets only the events after the checkpoint: replay with `ledgerline publish move`, or use another name',
     );
-  const link = new BrokerLink(settings, await loadConnector(delivery, target, log));
+  const isContinued = async (): Promise<boolean> => (await previousDestination(delivery)) === destinationOf(target);
+  // Only NATS reads its stream, so the history of another broker stays empty.
+  const history = new StreamHistory(lossReports(delivery, { destination: destinationOf(target), isContinued }, log));
+  const link = new BrokerLink(settings, await loadConnector(target, history, log));
   const { ended, status, close } = new Publisher({ delivery, settings, selection, link, log }).running;
+  const briefly = (work: Promise<void>): Promise<void> => Promise.race([work, sleep(DATABASE_MS_MAX, undefined, { ref: false })]);
   const probe = async (): Promise<void> => {
     await link.check();
-    if (target.broker === 'nats') await checkNoLoss(delivery, selection.partitions);
+    if (target.broker === 'nats') await briefly(history.save().then(() => checkNoLoss(delivery, selection.partitions)));
   };
-  return { ended: ended.finally(() => link.close()), status, close, probe };
+  const finish = (): Promise<void> => {
+    link.close();
+    return briefly(history.save().catch(() => {}));
+  };
+  return { ended: ended.finally(finish), status, close, probe };
 }
 
 /** The destination that has the events up to the checkpoints, if there are any. */
@@ -53,7 +64,7 @@ async function previousDestination({ records }: Delivery): Promise<string | unde
 }
 
 /** Loads only the client of this broker. */
-async function loadConnector(delivery: Delivery, target: Target, log: Logger): Promise<Connect> {
+async function loadConnector(target: Target, history: StreamHistory, log: Logger): Promise<Connect> {
   if (target.broker === 'kafka')
     return (await import('./kafka.ts')).kafkaConnector(target, (reason) =>
       log.warn(
@@ -62,8 +73,6 @@ async function loadConnector(delivery: Delivery, target: Target, log: Logger): P
       ),
     );
   if (target.broker === 'rabbitmq') return (await import('./rabbitmq.ts')).rabbitConnector(target);
-  const isContinued = async (): Promise<boolean> => (await previousDestination(delivery)) === destinationOf(target);
-  const history = new StreamHistory({ isContinued, ...lossReports(delivery, log) });
   return (await import('./nats.ts')).natsConnector(target, history, streamWarnings(target.stream, log));
 }
 

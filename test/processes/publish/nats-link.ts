@@ -27,6 +27,8 @@ export function linkTo(scope: CleanupScope, stream: string, addresses: readonly 
     isContinued: async () => false,
     lost: ({ sequence }) => onTruncated(sequence),
     acknowledged: () => {},
+    savedSequence: async () => 0,
+    saveSequence: async () => {},
     flush: async () => {},
   });
   const connector = natsConnector(target, history, () => {});

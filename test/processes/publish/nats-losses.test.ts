@@ -50,6 +50,26 @@ describe('a loss of messages on NATS', { skip: needs('NATS', 'PostgreSQL'), conc
     assert.equal((await shop.status()).code, 0);
   });
 
+  test('is detected if a part of the stream was lost while no instance ran', async (context) => {
+    const shop = await shopOf(context, rig, { name: 'unwatched', partitions: 1 });
+    const first = shop.start();
+    await shop.catchesUp();
+    const restore = await rig.broker.snapshot('unwatched');
+    await shop.payments.pay(2);
+    await shop.catchesUp();
+    await first.stop();
+    await restore();
+    await shop.payments.pay(1);
+    const second = shop.start();
+    const [hint] = await second.logs(/`ledgerline publish move unwatched --partition 1 --offset 2 .*?`/);
+    assert.equal(await shop.destination.count(), 1);
+    await second.stop();
+    await shop.followHint(hint);
+    shop.start();
+    await shop.checkComplete();
+    assert.equal((await shop.status()).code, 0);
+  });
+
   test('that an earlier release has passed fails the status, but stops nothing', async (context) => {
     const shop = await shopOf(context, rig, { name: 'passed', partitions: 1 });
     const first = shop.start();

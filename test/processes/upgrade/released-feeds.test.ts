@@ -125,7 +125,7 @@ for (const commit of releasesFrom('6b5cdc4')) {
   const fixture = `test/fixtures/release-${commit}`;
 
   test(`a publisher of ${commit} resumes with the same messages, and the last release continues it`, {
-    skip: needs('PostgreSQL', 'NATS', 'the release history'),
+    skip: needs('PostgreSQL', 'a current NATS', 'the release history'),
   }, async (context) => {
     const { cluster, ledger } = await startFixtureNode(context, copying(fixture));
     const options = { url: cluster.url, database: (await loadDump(context, join(fixture, 'publishers.sql'))).url };

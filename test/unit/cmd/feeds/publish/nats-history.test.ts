@@ -8,13 +8,20 @@ const LAG_MS_MAX = 30_000;
 const timeAt = (offsetMs: number) => new Date(NOW_MS + offsetMs).toISOString();
 const CREATED = timeAt(-60_000);
 
-function historyOf(context: TestContext, { isContinued = false, isReplicated = false } = {}) {
+function historyOf(context: TestContext, { isContinued = false, isReplicated = false, saved = 0 } = {}) {
   context.mock.timers.enable({ apis: ['Date'], now: NOW_MS });
   const reports: number[] = [];
-  const database = { isDown: false };
+  const database = { isDown: false, saved, isWitnessed: false };
   const history = new StreamHistory({
     isContinued: async () => isContinued,
-    lost: ({ sequence }) => void reports.push(sequence),
+    lost({ sequence, isWitnessed }) {
+      reports.push(sequence);
+      database.isWitnessed = isWitnessed;
+    },
+    savedSequence: async () => database.saved,
+    async saveSequence(sequence) {
+      database.saved = sequence;
+    },
     acknowledged: () => {},
     flush: async () => assert.ok(!database.isDown || reports.length === 0, 'the database is down'),
   });
@@ -108,6 +115,27 @@ test('a replicated stream is behind until it has caught up, or its loss is repor
     assert.equal(history.isBehind(await read(sequence)), isBehind);
   context.mock.timers.tick(LAG_MS_MAX);
   assert.deepEqual([history.isBehind(await read(6)), reports], [false, [7]]);
+});
+
+test('a stream below the saved sequence is a loss that a move may have repaired, unlike the next one', async (context) => {
+  const { history, reports, database, read } = historyOf(context, { isReplicated: true, saved: 7 });
+  assert.equal(history.isBehind(await read(5)), true);
+  context.mock.timers.tick(LAG_MS_MAX);
+  database.isDown = true;
+  await assert.rejects(read(5), /the database is down/);
+  await assert.rejects(history.save(), /the database is down/);
+  assert.deepEqual([reports, database.saved, database.isWitnessed], [[6], 7, false]);
+  database.isDown = false;
+  await history.save();
+  assert.equal(database.saved, 5);
+  await read(0);
+  assert.deepEqual([reports, database.isWitnessed], [[6, 1], true]);
+});
+
+test('a stream at the saved sequence is no loss, whatever its creation time', async (context) => {
+  const { reports, read } = historyOf(context, { saved: 7 });
+  await read(7, timeAt(1));
+  assert.deepEqual(reports, []);
 });
 
 test('nothing is written until a loss is recorded', async (context) => {
