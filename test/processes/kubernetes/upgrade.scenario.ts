@@ -27,7 +27,7 @@ before(async () => {
   const image = await buildImage('upgrade');
   [s3, postgres, ns] = await Promise.all([startS3(scope), startPostgres(scope), Namespace.create(scope, 'upgrade')]);
   await ns.setSecret('s3', s3.env);
-  await ns.setSecret('books', { url: `${postgres.url}_missing` });
+  await ns.setSecret('books', { url: postgres.url.replace('?', '_missing?') });
   await ns.setSecret('zone', { name: 'UTC' });
   values = {
     image,
