@@ -8,7 +8,7 @@ import type { ClientContext } from '../common/context.ts';
 /** No transaction has it, so the node reads its log without sending any. */
 const UNUSED_TYPE = 'members.scan';
 
-/** Returns the warnings, or throws the refusal. A cluster without a status yields neither, because it may need the change. */
+/** Returns the warnings, or throws the refusal. A failure to get the status must not prevent the change. */
 export async function checkHistory(
   client: ClientContext,
   { id, discardHistory }: { readonly id: string; readonly discardHistory: boolean },

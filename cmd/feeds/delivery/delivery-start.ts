@@ -1,5 +1,5 @@
-// `--from`: where a delivery starts in a partition without a checkpoint. A new delivery looks like one that has lost its
-// database, so the start must be the same at every run. A lost checkpoint then only repeats events.
+// `--from`: where a delivery starts in a partition without a checkpoint. A new delivery looks like one that has lost
+// its database, so the start must be the same at every run. A lost checkpoint then only repeats events.
 import { type Ledgerline, LedgerlineError } from '@ledgerline/client';
 import { usageError } from '../../shared/exit.ts';
 import { parseTime } from '../../shared/parse-time.ts';

@@ -22,7 +22,7 @@ export interface PartitionStatus extends Partial<PartitionLag> {
   /** Why the lag is unknown. */
   readonly error?: string;
   readonly blockedBy: FailedEvent | undefined;
-  /** Set if the NATS stream has lost messages since the last move of this partition. `offset` is the first, if known. */
+  /** Set if the NATS stream has lost messages since this partition's last move. `offset` is the first, if known. */
   readonly loss: (StreamLoss & { readonly offset: number | undefined }) | undefined;
 }
 

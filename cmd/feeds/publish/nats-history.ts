@@ -78,7 +78,7 @@ export class StreamHistory {
     this.#isInherited = sequence > 0;
   }
 
-  /** Lets a later instance detect a loss that happens while none runs. A lower sequence follows the record of its loss. */
+  /** Lets a later instance detect a loss while none runs. A lower sequence is saved only after its loss. */
   async save(): Promise<void> {
     const { sequence } = this.#seen;
     if (this.#saved === undefined || sequence === this.#saved) return;
@@ -87,7 +87,7 @@ export class StreamHistory {
     this.#saved = sequence;
   }
 
-  /** Whether a higher sequence was seen. A write could then take the place of a lost message that is not reported yet. */
+  /** Whether a higher sequence was seen. A write could then replace a message whose loss is not reported yet. */
   isBehind({ sequence }: StreamState): boolean {
     return sequence < this.#seen.sequence;
   }

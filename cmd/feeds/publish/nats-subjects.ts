@@ -1,4 +1,4 @@
-// Compares and rewrites the subject patterns of NATS, in which `*` is one token and `>` is all remaining ones. It is pure.
+// Compares and rewrites the subject patterns of NATS, in which `*` is one token and `>` is all remaining ones.
 
 export interface Republish {
   readonly src?: string;
