@@ -23,7 +23,7 @@ x-node: &node
 
 x-environment: &environment
   LEDGERLINE_TLS_CA: /etc/ledgerline/certs/ca.crt
-  LEDGERLINE_HIDE_COMPACTED_TAGS: ${LEDGERLINE_HIDE_COMPACTED_TAGS:-}
+  LEDGERLINE_LOG_LEVEL: ${LEDGERLINE_LOG_LEVEL:-}
   # This port is not published on the host.
   LEDGERLINE_METRICS_LISTEN: 0.0.0.0:7601
   # For commands in the container: docker compose -f deploy/compose.yaml exec n1 ledgerline status

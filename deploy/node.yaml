@@ -41,8 +41,7 @@ storage:
 
 # Uploads the log and its snapshots continuously. Entries that retention drops stay readable: docs/operating/archive.md.
 # archive:
-#   url: s3://acme-ledger/production # or gs://BUCKET/PREFIX, azblob://CONTAINER/PREFIX, file:///SHARED/PATH
-#   mustExist: true # never create the directory of a file:// URL, whose volume may not be mounted
+#   url: s3://acme-ledger/production # or gs://BUCKET/PREFIX, azblob://CONTAINER/PREFIX, file:///EXISTING/PATH
 #   region: eu-west-1 # only for S3
 #   endpoint: https://s3.example.com # for an S3 store other than AWS, or https://ACCOUNT.blob.core.windows.net
 #   pathStyle: true # only for S3; the default with an endpoint
@@ -53,7 +52,7 @@ storage:
 #   keyFile: archive.key # encrypts the archive; keep a copy outside the site
 #   cache: 128MiB
 
-# Without `tls`, any client that can reach a port can read and write the ledger: docs/operating/tls.md.
+# A node that listens beyond loopback needs `tls`, or the variable LEDGERLINE_PLAINTEXT=accepted: docs/operating/tls.md.
 # Its other keys are `passphraseFile` and `plain`.
 # tls: { ca: ca.crt, certificate: n1.crt, key: n1.key, revoked: crl.pem }
 
@@ -65,7 +64,6 @@ limits:
   # bytesPerSecond: 20MiB
 # Use the same values on all nodes. Earlier releases refuse this section.
 # accounts:
-#   hideCompactedTags: true # for new clusters: COMPACTED cannot confirm a tag that a grant hides
 #   limitsRole: admin # the minimum role to allow a negative balance, change a limit or a status, or force a posting
 #   memory: 1.5GiB # for the accounts and open holds of all partitions; the default fits the memory of the node
 

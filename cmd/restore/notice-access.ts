@@ -21,7 +21,7 @@ export async function withNotices<T>(
   const { config, env, signal, access, isReadOnly } = options;
   const listed = config.history?.archives.find(({ settings }) => settings.url === url);
   const settings = listed !== undefined && access?.settings.url !== url ? listed.settings : await settingsOf(url, options);
-  const store = await openStore(settings, { env, isReadOnly, mustExist: true });
+  const store = await openStore(settings, { env, isReadOnly, needsDirectory: true });
   const close = (): void => store.close();
   signal.addEventListener('abort', close);
   try {

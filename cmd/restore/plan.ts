@@ -136,7 +136,7 @@ async function checkArchiveUnused(host: Host): Promise<void> {
   if (archive === undefined) return;
   const { url } = archive.settings;
   if (!isWritable) {
-    await checkStoreWrites(archive.settings, env, archive).catch((error: unknown) => {
+    await checkStoreWrites(archive.settings, env).catch((error: unknown) => {
       throw usageError(
         `archive.url is not writable: ${messageOf(error)}`,
         `nothing was marked; ${url.startsWith('file:') ? `create ${url}, or correct the access to it` : `correct the access to ${url}`}`,
@@ -170,10 +170,10 @@ export function warnAboutConfiguration(link: ArchiveSource | undefined, { config
         `the history in ${link.settings.url}. Before you start the nodes, set archive.url to a new, empty location on all of them`,
     );
   }
-  const url = archive?.mustExist ? parseArchiveUrl(archive.settings.url) : undefined;
+  const url = archive && parseArchiveUrl(archive.settings.url);
   if (url?.kind !== 'file' || existsSync(url.path)) return;
   note(
-    `WARNING: ${url.path} does not exist, and ${file} sets archive.mustExist, so nothing would be archived. ` +
+    `WARNING: ${url.path} does not exist, so nothing would be archived. ` +
       "Before you start the nodes, mount its volume, and create the directory for the node's user",
   );
 }

@@ -37,7 +37,6 @@ export const CONFIG_VARIABLES: Readonly<Record<string, readonly string[]>> = {
   LEDGERLINE_AUDIT_FILE: ['audit', 'file'],
   LEDGERLINE_METRICS_LISTEN: ['metrics', 'listen'],
   LEDGERLINE_TRACING_ENDPOINT: ['tracing', 'endpoint'],
-  LEDGERLINE_HIDE_COMPACTED_TAGS: ['accounts', 'hideCompactedTags'],
 };
 
 const address = z
@@ -199,13 +198,7 @@ const archive = z.strictObject({
   url: archiveUrl.meta({
     title: 'URL',
     description:
-      '`s3://bucket/prefix` for S3, `gs://bucket/prefix` for Google Cloud Storage, `azblob://container/prefix` for Azure Blob Storage, or `file:///path` for a directory that all nodes share. The directory must be outside the data directory.',
-  }),
-  mustExist: z.boolean('expected true or false').optional().meta({
-    title: '`true` | `false`',
-    description:
-      'The node does not create a missing `file://` directory, and does not bootstrap without it. Set it, so that an unmounted volume cannot pass for an unused location. A bucket or container must always exist.',
-    defaultText: '`false`, with a warning',
+      '`s3://bucket/prefix` for S3, `gs://bucket/prefix` for Google Cloud Storage, `azblob://container/prefix` for Azure Blob Storage, or `file:///path` for a directory that all nodes share. The directory must exist, outside the data directory. A node never creates it, so that an unmounted volume cannot pass for an unused location.',
   }),
   endpoint: storeUrl(STORE_ENDPOINT).optional().meta({
     title: 'URL',
@@ -350,15 +343,6 @@ const tracing = z.strictObject({
 });
 
 const accounts = z.strictObject({
-  hideCompactedTags: z
-    .preprocess((value) => (value === 'true' || value === 'false' ? value === 'true' : value), z.boolean('expected true or false'))
-    .optional()
-    .meta({
-      title: '`true` | `false`',
-      description:
-        'The search by tag of every scoped caller fails with `COMPACTED` when it reaches compacted history, so that the error cannot confirm a [hidden tag](../grants.md#what-is-hidden). Versions before 0.5.0 reject the key, but ignore the variable.',
-      defaultText: '`false`',
-    }),
   limitsRole: oneOf(LIMITS_ROLES)
     .default('admin')
     .describe(

@@ -40,10 +40,6 @@ const PROCESS_LINES = {
     'the archive does not name the `earlier` one, from which this node was restored: use a new, empty archive.url',
   ],
   'thread-pool-small': ['warn', 'the thread pool was started before the node could enlarge it: disk reads can delay payments'],
-  'archive-mount-unchecked': [
-    'warn',
-    'archive.mustExist is not set: if the volume is not mounted, empty nodes start a new ledger that pays old keys again',
-  ],
   'archive-snapshot-uploaded': ['info', 'uploaded a snapshot to the archive'],
   'archive-pack-uploaded': ['info', 'combined chunks of the archive into a pack'],
   'archive-balances-uploaded': ['info', 'stored the balances at the end of a day in the archive'],

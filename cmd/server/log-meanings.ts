@@ -36,8 +36,6 @@ export const LOG_MEANINGS: Readonly<Record<LogEvent, string>> = {
     'The archive does not link to the `earlier` one from which this node was restored. Before retention deletes entries, set `archive.url` to an empty location, on the restored nodes first.',
   'thread-pool-small':
     'A preloaded module, such as one from `--import`, started the thread pool before the node could enlarge it. Disk reads can then delay payments. Set `UV_THREADPOOL_SIZE=64` in the environment of the node.',
-  'archive-mount-unchecked':
-    'If the volume of this `file://` archive is not mounted, empty nodes can start a new ledger. Set `archive.mustExist: true`.',
   'archive-snapshot-uploaded': 'The archive has a new snapshot, from which a restore can start.',
   'archive-pack-uploaded': 'The leader combined chunks into a [pack](archive.md#packs-and-stored-balances), which is faster to read.',
   'archive-balances-uploaded': 'The leader archived the balances at the end of a day, which speed up past reports.',

@@ -47,7 +47,7 @@ export class NodeGuards {
     // A node that joins, was restored or has a genesis continues an existing ledger.
     if (archive !== undefined && cluster.kind !== 'join' && genesisText === undefined && restoredFrom === undefined) {
       const { BootstrapGuard } = await import('./archive/bootstrap-guard.ts');
-      this.#bootstrap = new BootstrapGuard(archive.settings, env, archive);
+      this.#bootstrap = new BootstrapGuard(archive.settings, env);
     }
     // The record is set by a variable, which an earlier release ignores after a rollback.
     if (!env.LEDGERLINE_BOOTSTRAP_RECORD) return;

@@ -1,5 +1,5 @@
 // Sets up a node's TLS: the credentials for its two ports and for dialing peers, and the periodic checks of
-// certificates and CRLs. Logs a warning if other machines can reach a port without a certificate.
+// certificates and CRLs. Decides whether other machines may reach a port without a certificate.
 
 import { X509Certificate } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -15,6 +15,7 @@ import { Connections } from '../../rpc/tls/connections.ts';
 import { peerCredentials } from '../../rpc/tls/node-name.ts';
 import { ownFault } from '../../rpc/tls/own-handshake.ts';
 import { tlsServerCredentials } from '../../rpc/tls/server-credentials.ts';
+import { CommandError, EXIT } from '../shared/exit.ts';
 import { crlSigners } from '../shared/revoked-list.ts';
 import { TlsFileReader } from '../shared/tls-file-reader.ts';
 import { certificateChecker, certificateExpiry, dailyWarnings, isDueForRenewal } from './certificate-watch.ts';
@@ -50,6 +51,17 @@ export function isNonLoopback(address: string): boolean {
 /** The listen addresses to which other machines can connect without a certificate. */
 export function unprotectedPorts({ tls, listen }: Pick<ServerConfig, 'tls' | 'listen'>): string[] {
   return tls !== undefined && tls.plain === undefined ? [] : [listen.client, listen.peer].filter(isNonLoopback);
+}
+
+/** The error with which a node refuses to start, if it would serve other machines without TLS by omission. */
+export function plaintextRefusal(config: Pick<ServerConfig, 'file' | 'tls' | 'listen'>, env: NodeJS.ProcessEnv): CommandError | undefined {
+  const open = unprotectedPorts(config);
+  if (open.length === 0 || config.tls !== undefined || env.LEDGERLINE_PLAINTEXT?.trim() === 'accepted') return undefined;
+  return new CommandError(`${config.file} has no tls section, so anyone who can reach ${open.join(' or ')} could create money`, {
+    exit: EXIT.usage,
+    code: 'CONFIG',
+    hint: 'enable TLS (docs/operating/tls.md), or listen on loopback. If only trusted clients can reach the node, set LEDGERLINE_PLAINTEXT=accepted',
+  });
 }
 
 /** Throws a `CommandError` if the files are unusable or belong to another node. The caller must close the result. */

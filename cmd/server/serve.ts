@@ -35,7 +35,6 @@ import { outputPathOf } from '../shared/output-paths.ts';
 import { parentGone } from '../shared/parent-gone.ts';
 import { shareLookups } from '../shared/shared-lookups.ts';
 import { LOG_READS_MAX } from '../shared/thread-pool.ts';
-import { createsDirectory, SET_MUST_EXIST } from './archive/archive-config.ts';
 import type { NodeArchive, NodeArchiveOptions } from './archive/node-archive.ts';
 import { tuneCompiler } from './compiler-tuning.ts';
 import { checkUsableDirectory, openKeyIndex } from './directory-guard.ts';
@@ -59,7 +58,7 @@ import { rolledBack, serveError, supervisedError } from './serve-errors.ts';
 import { NodeGuards } from './serve-guards.ts';
 import { Peers } from './serve-peers.ts';
 import { listenToSignals } from './serve-signals.ts';
-import { connectTls, type NodeTls, openTls } from './serve-tls.ts';
+import { connectTls, type NodeTls, openTls, plaintextRefusal } from './serve-tls.ts';
 import { loadConfig, resolvePodNodeId, type ServerConfig } from './server-config.ts';
 import { StopDeadline } from './stop-deadline.ts';
 import { reportSmallThreadPool } from './thread-check.ts';
@@ -97,6 +96,8 @@ export async function runNode(
   shareLookups();
   const startWatchdog = watchExit();
   const loaded = await loadConfig(args.config, context.env);
+  const refusal = plaintextRefusal(loaded, context.env);
+  if (refusal !== undefined) throw refusal;
   const wasReassigned = loaded.pod !== undefined && (await wipeIfReassigned(loaded.node.data));
   const config = await resolvePodNodeId(loaded);
   const nodeLog = await openLog(config);
@@ -212,8 +213,6 @@ async function serve(config: ServerConfig, context: ServeContext): Promise<void>
   audit.begin();
   const files = new PartitionFiles(directory, log);
   let node: Node | undefined;
-  if (config.archive !== undefined && createsDirectory(config.archive))
-    log('archive-mount-unchecked', { url: config.archive.settings.url, next: SET_MUST_EXIST });
   const guards = new NodeGuards(config, directory, context);
   opened.push(() => guards.close());
   await guards.start();

@@ -186,7 +186,6 @@ function configOf(document: Record<string, unknown>, { file, env, running }: Par
       spaceReserveBytes: storage.spaceReserve,
       scrubBytesPerSecond: storage.scrubRate,
       ...(storage.keyMemory === undefined ? {} : { keyMemoryBytes: storage.keyMemory }),
-      ...(accounts.hideCompactedTags && { hideCompactedTags: true }),
       ...(accounts.memory === undefined ? {} : { accountsMemoryBytes: accounts.memory }),
     },
     ...(archive && {

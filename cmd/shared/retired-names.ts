@@ -30,6 +30,7 @@ export const RETIRED_FLAGS: readonly RetiredFlag[] = [
 
 export const RETIRED_VARIABLES: readonly RetiredVariable[] = [
   { name: 'LEDGERLINE_GATEWAY_STRICT', unsafe: OFF, commands: ['gateway'] },
+  { name: 'LEDGERLINE_HIDE_COMPACTED_TAGS', unsafe: OFF, commands: ['serve'] },
   { name: 'LEDGERLINE_STRICT_LEVEL', unsafe: LOWER_LEVELS, commands: WITH_LEVEL },
 ];
 
@@ -42,7 +43,10 @@ export const RETIRED_SITE_KEYS: readonly RetiredName[] = [
 ];
 
 /** The keys of a node's configuration, in the same form. */
-export const RETIRED_NODE_KEYS: readonly RetiredName[] = [];
+export const RETIRED_NODE_KEYS: readonly RetiredName[] = [
+  { name: 'archive.mustExist', unsafe: OFF },
+  { name: 'accounts.hideCompactedTags', unsafe: OFF },
+];
 
 /** The notice for an unsafe value, or none. `shown` is the name as the user wrote it. */
 export function noticesOf({ name, unsafe }: RetiredName, value: unknown, shown = name): string[] {

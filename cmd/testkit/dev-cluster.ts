@@ -4,13 +4,13 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { randomInt } from 'node:crypto';
 import { createSocket, type Socket } from 'node:dgram';
 import { once } from 'node:events';
-import { closeSync, existsSync, openSync } from 'node:fs';
+import { closeSync, existsSync, mkdirSync, openSync, readFileSync } from 'node:fs';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { createServer, type Server } from 'node:net';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { TlsOptions } from '@ledgerline/client';
-import { stringify } from 'yaml';
+import { parseDocument, stringify } from 'yaml';
 import { assert, defined } from '../../consensus/vocabulary/assert.ts';
 import type { ClusterLimits } from '../../consensus/vocabulary/types.ts';
 import { CommandError, usageError } from '../shared/exit.ts';
@@ -117,6 +117,8 @@ export class DevCluster {
   readonly #skewsMs = new Map<string, number>();
   readonly #impairments = new Map<string, Impairment | undefined>();
   readonly #impaired = new Set<string>();
+  /** The archive URLs that the nodes have been configured with. */
+  readonly #archives = new Set<string>();
   #slowStore: AgentSettings['slowStore'];
 
   private constructor(options: DevClusterOptions, layout: Layout) {
@@ -333,9 +335,24 @@ export class DevCluster {
       this.configFile(id),
       `# Written by \`ledgerline dev\`; docs/reference/configuration.md explains every key.\n${stringify(config)}`,
     );
+    this.#createNewArchive(id);
+  }
+
+  /** Creates the directory of a `file://` archive when it is first configured, because a node never does. */
+  #createNewArchive(id: string): void {
+    try {
+      const configured = parseDocument(readFileSync(this.configFile(id), 'utf8')).getIn(['archive', 'url']);
+      const url = String(this.#options.env?.LEDGERLINE_ARCHIVE_URL ?? configured);
+      if (!url.startsWith('file:') || this.#archives.has(url)) return;
+      this.#archives.add(url);
+      mkdirSync(fileURLToPath(url), { recursive: true, mode: 0o700 });
+    } catch {
+      // The node reports an unusable configuration or directory.
+    }
   }
 
   #spawn(id: string): void {
+    this.#createNewArchive(id);
     const log = openSync(this.logFile(id), 'a');
     const isProxied = this.#proxied.has(id);
     const env = { ...(isProxied ? withoutOverrides(nodeEnvironment()) : nodeEnvironment()), ...this.#options.env };

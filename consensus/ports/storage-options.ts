@@ -31,8 +31,6 @@ export interface StorageOptions {
   readonly scrubRoundMs?: number;
   /** Memory for the accounts and open holds of all partitions. Default: `ACCOUNTS_MEMORY_BYTES`. */
   readonly accountsMemoryBytes?: number;
-  /** Every scoped search by tag fails when it reaches compacted offsets, whatever their tags. Default: false. */
-  readonly hideCompactedTags?: boolean;
   /** Whether a hold may exceed the reserve of holds, if all open holds then use `holdsBytes`. Default: never. */
   readonly hasRoomForHolds?: (holdsBytes: number) => boolean;
   /** What the memory of the process allows, given that accounts and holds use `usedBytes` now. Default: no limit. */

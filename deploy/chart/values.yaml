@@ -27,7 +27,7 @@ config: {}
 archive:
   enabled: true
   # An unused location, such as s3://acme/ledger, gs://acme/ledger or azblob://acme/ledger. A file:// URL needs a shared
-  # volume in `extraVolumes`. The nodes get `mustExist: true`, so create its directory first.
+  # volume in `extraVolumes`. Create its directory first.
   url: ""
   # A Secret with the AWS_* variables, with AZURE_STORAGE_CONNECTION_STRING, or with Google's key as the file google.json.
   # For an IAM role or a workload identity, set `serviceAccount.annotations` and `config.archive.credentials` instead.

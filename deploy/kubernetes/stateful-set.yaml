@@ -58,10 +58,6 @@ spec:
             - { name: LEDGERLINE_TLS_CA, value: /etc/ledgerline/certs/$(LEDGERLINE_NODE_ID)/ca.crt }
             - { name: LEDGERLINE_TLS_CERTIFICATE, value: /etc/ledgerline/certs/$(LEDGERLINE_NODE_ID)/tls.crt }
             - { name: LEDGERLINE_TLS_KEY, value: /etc/ledgerline/certs/$(LEDGERLINE_NODE_ID)/tls.key }
-            # To enable it: kubectl create configmap ledgerline-settings --from-literal=hideCompactedTags=true
-            # After a rollback, a node ignores the variable, whereas it would refuse the key in node.yaml.
-            - name: LEDGERLINE_HIDE_COMPACTED_TAGS
-              valueFrom: { configMapKeyRef: { name: ledgerline-settings, key: hideCompactedTags, optional: true } }
             # For commands in the pod: kubectl exec ledgerline-0 -- ledgerline status
             - name: LEDGERLINE_URL
               value: ledgerline://ledgerline-0.ledgerline:7401,ledgerline-1.ledgerline:7401,ledgerline-2.ledgerline:7401

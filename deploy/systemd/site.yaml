@@ -10,7 +10,7 @@ removed: []
 # Or { enabled: false }, with scheduled backups instead.
 archive:
   # An unused location: s3://, gs://, azblob:// or file://. A directory must be shared by all nodes, and writable by the
-  # user ledgerline. The nodes get `mustExist: true`, so create it first.
+  # user ledgerline. Create it first.
   url: s3://acme-ledger/production
   # Lines such as AWS_ACCESS_KEY_ID=VALUE or AZURE_STORAGE_CONNECTION_STRING='VALUE'. The bundles also get the file in
   # GOOGLE_APPLICATION_CREDENTIALS, whose path is relative to the credentials file. For the identity of a cloud machine,
@@ -21,7 +21,7 @@ archive:
   # The keys of earlier archives, if SITE is new. Otherwise they are already in SITE/secrets/former-keys.
   # formerKeyFiles: [old.key]
 # Merged into node.yaml, except for `node`, `listen`, `tls` and `metrics`: docs/reference/configuration.md.
-# `cluster` is fixed at bootstrap. `accounts.hideCompactedTags` defaults to true. Use absolute paths.
+# `cluster` is fixed at bootstrap. Use absolute paths.
 config:
   archive: { region: eu-west-1 }
   storage: { retention: { bytes: 10GiB } }

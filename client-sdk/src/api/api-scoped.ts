@@ -18,10 +18,8 @@ type Hidden = 'key' | 'id' | 'header' | 'seen' | 'locks' | 'data' | 'deltas' | '
  * - If a foreign hold ends between two pages of `holds`, another hold may be listed twice.
  * - Chain digests are hidden, because they could confirm a guessed balance. If a caller with another role passes a
  *   scoped caller's cursor to a search, it therefore gets OTHER_HISTORY.
- * - A search matches only visible tags and holds. With `accounts.hideCompactedTags`, a search by tag fails with
- *   COMPACTED whenever it reaches compacted history or `history.lostThrough`. Pass `since` to avoid that. Without the
- *   setting, the error can confirm a guessed tag in two cases: for lost history, and for a grant that has a `keyPrefix`
- *   but neither `readTags` nor `readKeys`.
+ * - A search matches only visible tags and holds. A search by tag fails with COMPACTED whenever it reaches compacted
+ *   history or `history.lostThrough`. Pass `since` to avoid that.
  */
 export type Scoped<Result = CommittedTransaction> = Result extends readonly (infer Item)[]
   ? readonly Scoped<Item>[]

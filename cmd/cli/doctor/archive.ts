@@ -86,12 +86,9 @@ async function ownFinding(
   const archive = isAbsent ? undefined : await inspect(location, { key, env });
   if (archive === undefined && isRecorded)
     return fail(`the archive is missing: this node has used one at ${url}`, `mount its volume, put it back, or see ${CANNOT_ARCHIVE}`);
-  if (isAbsent && config.archive?.mustExist)
-    return fail(`${url} does not exist, and archive.mustExist is set`, 'mount its volume; create the directory only for a new archive');
+  if (isAbsent) return fail(`${url} does not exist`, 'mount its volume; create the directory only for a new archive');
   // Nothing is written to the archive of another cluster.
   if (archive === undefined || archive.identity.cluster === cluster) await checkStoreWrites(location.settings, env);
-  if (isAbsent)
-    return warn(`${url} does not exist, and the node creates it when it starts`, 'if it belongs on another volume, mount that first');
   if (archive === undefined) {
     if (pid === undefined) return ok(`${url} is reachable, and holds no archive yet`);
     return warn(`${url} holds no archive, although the node is running`, 'restart it if the setting is new, or see ledgerline status');

@@ -2,7 +2,6 @@
 // and of a cluster's nodes.
 
 import { VERSION } from '../../../rpc/version.ts';
-import { createsDirectory, SET_MUST_EXIST } from '../../server/archive/archive-config.ts';
 import type { CheckedConfig } from '../../server/check-config.ts';
 import { pendingFeatures } from '../../shared/status/pending-upgrade.ts';
 import { type Finding, ok, warn } from './finding.ts';
@@ -19,11 +18,9 @@ const NODE_SUPPORT_ENDS: Readonly<Record<number, string>> = {
 const NODE_MAJOR_MIN = 22;
 
 export function configurationFindings({ config, isNew, hasOtherMembers }: CheckedConfig): readonly Finding[] {
-  const { file, node, cluster, archive } = config;
+  const { file, node, cluster } = config;
   const found = [ok(isNew ? `${file} can be read, and ${node.data} belongs to no cluster yet` : `${file} agrees with ${node.data}`)];
   if (hasOtherMembers) found.push(ok('cluster.initialMembers differs from the bootstrap members: the node compares it with its log'));
-  if (archive !== undefined && createsDirectory(archive))
-    found.push(warn(`if ${archive.settings.url} is not mounted, empty nodes start a new ledger that pays old keys again`, SET_MUST_EXIST));
   const voters = cluster.kind === 'form' && isNew ? cluster.initialMembers.length : undefined;
   return voters === undefined ? found : [...found, ...voterFindings(voters, 'the cluster will have')];
 }

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { endpointOf } from '../../../consensus/vocabulary/node-id.ts';
 import { type ListenFailure, listenErrorOf } from '../../../rpc/server-options.ts';
-import { isNonLoopback, unprotectedPorts } from '../../server/serve-tls.ts';
+import { isNonLoopback, plaintextRefusal, unprotectedPorts } from '../../server/serve-tls.ts';
 import { type Finding, fail, ok, orOk, warn } from './finding.ts';
 import type { Cluster, Machine } from './subjects.ts';
 
@@ -36,8 +36,10 @@ async function bindFailure(address: string): Promise<string | undefined> {
   }
 }
 
-/** Checks this node's configuration. */
-export function protectionFindings({ config }: Pick<Machine, 'config'>): readonly Finding[] {
+/** Checks this node's configuration. A running node may have variables that this command lacks. */
+export function protectionFindings({ config, env, pid }: Pick<Machine, 'config' | 'env' | 'pid'>): readonly Finding[] {
+  const refusal = pid === undefined ? plaintextRefusal(config, env) : undefined;
+  if (refusal !== undefined) return [fail(refusal.message, refusal.hint)];
   const open = unprotectedPorts(config);
   if (open.length > 0) return [warn(`any client that can reach ${open.join(' or ')} can read and write the ledger`, PROTECT)];
   return [ok(config.tls === undefined ? 'there is no TLS, and only this machine reaches the ports' : 'others need a certificate')];

@@ -3,6 +3,7 @@
 import { readChecked, tlsWarnings } from '../../server/check-config.ts';
 import { runNode } from '../../server/serve.ts';
 import { serveError, supervisedError } from '../../server/serve-errors.ts';
+import { plaintextRefusal } from '../../server/serve-tls.ts';
 import { EXIT, type ExitCode } from '../../shared/exit.ts';
 import { type Context, rendererOf } from '../common/context.ts';
 import type { ServeFlags } from './server-commands.ts';
@@ -19,6 +20,8 @@ export async function runServe(flags: ServeFlags, context: Context): Promise<Exi
 /** Throws the error that `serve` would exit with, or the reason why peers would reject this node. */
 async function checkConfig({ config: file, output }: ServeFlags, context: Context): Promise<ExitCode> {
   const { config, isNew, hasOtherMembers, archiveSource } = await readChecked(file, context.env);
+  const refusal = plaintextRefusal(config, context.env);
+  if (refusal !== undefined) throw refusal;
   if (config.archive !== undefined) {
     const { checkArchive } = await import('../../server/archive/check-archive.ts');
     await checkArchive(config.archive, archiveSource);

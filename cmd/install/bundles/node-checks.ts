@@ -80,7 +80,7 @@ async function checkArchiveLocation(installation: Installation, { archive }: Ser
   }
   try {
     const env = nodeVariables(installation);
-    await checkStoreWrites(archive.settings, env, { mustExist: true }).catch((error: unknown) => {
+    await checkStoreWrites(archive.settings, env).catch((error: unknown) => {
       // On NFS, root may have less access than the node's user, which has just been tested.
       if (url.kind !== 'file' || !(error instanceof AccessDeniedError)) throw error;
     });

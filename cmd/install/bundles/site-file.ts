@@ -109,8 +109,7 @@ const schema = z.strictObject({
       tls: generated,
       metrics: generated,
       cluster: z.looseObject({ initialMembers: generated, join: generated, places: generated }).optional(),
-      archive: z.looseObject({ url: generated, keyFile: generated, formerKeyFiles: generated, mustExist: generated }).optional(),
-      accounts: z.looseObject({}).optional(),
+      archive: z.looseObject({ url: generated, keyFile: generated, formerKeyFiles: generated }).optional(),
     })
     .default({}),
   restore: z

@@ -80,9 +80,8 @@ export function nodeConfig(
     node: { id, data: DATA },
     listen: { client: '0.0.0.0:7401', peer: '0.0.0.0:7501' },
     cluster: { ...members, ...config.cluster },
-    archive: archive.enabled ? { url: archive.url, mustExist: true, ...keys, ...config.archive } : undefined,
+    archive: archive.enabled ? { url: archive.url, ...keys, ...config.archive } : undefined,
     tls: { ca: 'ca.crt', certificate: `${id}.crt`, key: `${id}.key`, revoked: 'crl.pem' },
-    accounts: { hideCompactedTags: true, ...config.accounts },
     metrics: { listen: '0.0.0.0:7601' },
   };
   return HEADER + stringify(document);

@@ -23,15 +23,6 @@ export interface ArchiveConfig {
   readonly formerKeyFiles?: readonly string[];
   /** The memory for archived chunks, shared by all partitions. */
   readonly cacheBytes: number;
-  /** The node never creates the directory of a `file://` archive. */
-  readonly mustExist?: boolean;
-}
-
-export const SET_MUST_EXIST = 'keep the archive in an existing subdirectory of its volume, and set archive.mustExist: true';
-
-/** Whether a node with an empty data directory would take an unmounted volume for an unused location. */
-export function createsDirectory({ settings, mustExist }: ArchiveConfig): boolean {
-  return mustExist !== true && parseArchiveUrl(settings.url).kind === 'file';
 }
 
 /** The `archive` section, as the schema returns it. */
@@ -39,7 +30,6 @@ interface Section extends StoreSettings {
   readonly keyFile?: string | undefined;
   readonly formerKeyFiles?: readonly string[] | undefined;
   readonly cache: number;
-  readonly mustExist?: boolean | undefined;
 }
 
 interface Sections {
@@ -57,7 +47,7 @@ interface Surroundings {
 
 /** Throws a `CommandError` if the URL is invalid, or a setting cannot apply to it. */
 export function archiveConfigOf(section: Section, { origin, pathAt, configError }: Surroundings): ArchiveConfig {
-  const { keyFile, formerKeyFiles, cache, mustExist, ...settings } = section;
+  const { keyFile, formerKeyFiles, cache, ...settings } = section;
   const location = locationOf(settings.url, { key: 'archive.url', origin, configError });
   checkApplicable(settings, { section: 'archive', configError });
   if (settings.kmsKeyId !== undefined && settings.serverSideEncryption === 'AES256')
@@ -67,7 +57,6 @@ export function archiveConfigOf(section: Section, { origin, pathAt, configError 
     keyFile: keyFile === undefined ? undefined : pathAt('archive.keyFile', keyFile),
     ...(formerKeyFiles && { formerKeyFiles: formerKeyFiles.map((file, at) => pathAt(`archive.formerKeyFiles[${at}]`, file)) }),
     cacheBytes: cache,
-    ...(mustExist && { mustExist }),
   };
 }
 
@@ -80,7 +69,7 @@ export interface HistoryConfig {
 
 /** The `history` section, as the schema returns it. */
 interface HistorySection extends Pick<HistoryConfig, 'lostThrough'> {
-  readonly archives: readonly (Omit<Section, 'cache' | 'mustExist'> & { readonly movedFrom?: string | undefined })[];
+  readonly archives: readonly (Omit<Section, 'cache'> & { readonly movedFrom?: string | undefined })[];
 }
 
 /** Throws like `archiveConfigOf`. */

@@ -222,7 +222,7 @@ export class ArchiveConnections {
 
   async #store(settings: StoreSettings, { isReadOnly }: { readonly isReadOnly: boolean }): Promise<ObjectStore> {
     if (this.#isClosed) throw new ArchiveError('STORE', { what: 'this node is shutting down', next: 'Use another node.' });
-    const open = () => fromStore(openStore(settings, { env: this.#options.env, isReadOnly, mustExist: this.#options.config?.mustExist }));
+    const open = () => fromStore(openStore(settings, { env: this.#options.env, isReadOnly, needsDirectory: true }));
     return shared(this.#stores, JSON.stringify([settings, isReadOnly]), open);
   }
 }

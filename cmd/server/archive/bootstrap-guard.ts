@@ -20,10 +20,9 @@ export class BootstrapGuard {
   #timer: NodeJS.Timeout | undefined;
   #isClosed = false;
 
-  constructor(settings: StoreSettings, env: NodeJS.ProcessEnv, { mustExist }: Pick<StoreOptions, 'mustExist'> = {}) {
+  constructor(settings: StoreSettings, env: NodeJS.ProcessEnv) {
     this.#settings = settings;
-    // A read-only store would not create the directory of a new `file://` archive.
-    this.#options = { env, isReadOnly: false, mustExist };
+    this.#options = { env, isReadOnly: false, needsDirectory: true };
     this.#blocker = `is checking that ${settings.url} holds no ledger`;
     void this.#poll();
   }

@@ -89,7 +89,7 @@ export class NodeNotices {
   async #open({ settings, keyFile }: ArchiveAccess, { isReadOnly }: { readonly isReadOnly: boolean }) {
     const { env, cluster, current } = this.#options;
     const formerKeyFiles = settings.url === current.settings.url ? [] : (current.formerKeyFiles ?? []);
-    const store = await openStore(settings, { env, isReadOnly, mustExist: true });
+    const store = await openStore(settings, { env, isReadOnly, needsDirectory: true });
     const close = (): void => this.#release(store);
     this.#stores.add(store);
     let isOwn = false;

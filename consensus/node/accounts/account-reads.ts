@@ -345,8 +345,7 @@ export class AccountReads {
         datedStatements: this.#datedStatements,
         placements: this.#placements,
       };
-      const { hideCompactedTags } = this.#context.storageOptions;
-      const read = new HistoryQueries({ ...parts, hideCompactedTags, grant, log, isTimeUp: this.#startTimeBudget() }).run(query);
+      const read = new HistoryQueries({ ...parts, grant, log, isTimeUp: this.#startTimeBudget() }).run(query);
       void read.then(resolve, reject).then(() => cancel?.());
     });
   }

@@ -48,8 +48,6 @@ export interface QueryParts {
   readonly placements: HoldPlacements;
   /** The rights of the caller, if it is scoped. The query has been checked against them. */
   readonly grant?: Grant | undefined;
-  /** See `StorageOptions`. */
-  readonly hideCompactedTags?: boolean | undefined;
   /** Read in the synchronous step that creates the query. */
   readonly log: AppliedLog;
   /** Whether the call has used up its time budget. */

@@ -39,8 +39,6 @@ export interface SearchParts {
   readonly pacer: ReadPacer;
   readonly wait: ArchiveWait;
   readonly grant?: Grant | undefined;
-  /** See `StorageOptions`. */
-  readonly hideCompactedTags?: boolean | undefined;
   /** The last applied offset when the read started. */
   readonly lastOffset: number;
 }
@@ -124,15 +122,11 @@ export class TransactionSearch {
 
   /**
    * A search that reaches an earlier offset fails with COMPACTED without consulting the tag index, which outlives the
-   * log and would confirm a guessed tag. Without the node's setting, it is 0 for the grants of cluster format 3, whose
-   * programs rely on a search succeeding if the index has no compacted candidate.
+   * log and would confirm a guessed tag.
    */
   get #firstSearchedOffset(): number {
-    const { grant, history, hideCompactedTags } = this.#parts;
-    if (grant === undefined) return 0;
-    if (hideCompactedTags === true) return history.firstIntactOffset;
-    const { keyPrefix, readTags, readKeys } = grant.fields;
-    return keyPrefix === '' || readTags.length + readKeys.length > 0 ? history.firstOffset : 0;
+    const { grant, history } = this.#parts;
+    return grant === undefined ? 0 : history.firstIntactOffset;
   }
 
   /** Reads a slice for each tag. The rarest tag has the slice that reaches farthest, or else the smallest one. */

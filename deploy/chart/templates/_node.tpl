@@ -13,9 +13,6 @@ cluster:
 {{- if .Values.archive.enabled }}
 archive:
   url: {{ quote .Values.archive.url }}
-  {{- if hasPrefix "file:" .Values.archive.url }}
-  mustExist: true
-  {{- end }}
   {{- if .Values.archive.keySecret }}
   keyFile: /etc/ledgerline/archive/archive.key
   {{- end }}
@@ -71,15 +68,6 @@ envFrom:
 - { name: LEDGERLINE_TLS_CERTIFICATE, value: /etc/ledgerline/certs/$(LEDGERLINE_NODE_ID)/tls.crt }
 - { name: LEDGERLINE_TLS_KEY, value: /etc/ledgerline/certs/$(LEDGERLINE_NODE_ID)/tls.key }
 - { name: LEDGERLINE_URL, value: {{ include "ledgerline.url" . | quote }} }
-{{- /* An older image ignores the variable, whereas it would refuse the key. The variable would override the key. */}}
-{{- if not (hasKey (.Values.config.accounts | default dict) "hideCompactedTags") }}
-- name: LEDGERLINE_HIDE_COMPACTED_TAGS
-  {{- if .Values.fromManifests }}
-  valueFrom: { configMapKeyRef: { name: ledgerline-settings, key: hideCompactedTags, optional: true } }
-  {{- else }}
-  value: "true"
-  {{- end }}
-{{- end }}
 {{ include "ledgerline.items" (include "ledgerline.archiveEnv" . | fromJsonArray) }}
 {{- end }}
 

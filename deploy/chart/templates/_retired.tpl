@@ -7,6 +7,8 @@ strictLevel: ["0", "1", "2"]
 webhooks.*.rewindEvents: ["false"]
 publishers.*.rewindEvents: ["false"]
 restore.paused: ["false"]
+config.archive.mustExist: ["false"]
+config.accounts.hideCompactedTags: ["false"]
 {{- end }}
 
 {{/* Prints a line for each retired value that has such a setting. */}}

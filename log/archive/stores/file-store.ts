@@ -123,13 +123,13 @@ export class FileStore implements ObjectStore {
   /** Creates the directory, unless it must exist or the store is read-only. It is never created again. */
   static async open(
     location: { readonly url: string; readonly path: string },
-    options: Pick<StoreOptions, 'isReadOnly' | 'mustExist'>,
+    options: Pick<StoreOptions, 'isReadOnly' | 'needsDirectory'>,
   ): Promise<FileStore> {
     const store = new FileStore(location, options);
     if (options.isReadOnly) return store;
     const action = `open ${location.url}`;
     await store.#call(action, async () => {
-      const first = options.mustExist ? undefined : await mkdir(location.path, { recursive: true, mode: 0o700 });
+      const first = options.needsDirectory ? undefined : await mkdir(location.path, { recursive: true, mode: 0o700 });
       // Another process may have created any ancestor without syncing it yet. One that is unreadable is not that new.
       for (let path = location.path; path !== dirname(path); path = dirname(path)) {
         const synced = syncDirectory(dirname(path));
@@ -272,7 +272,8 @@ export class FileStore implements ObjectStore {
   async #checkRoot(action: string): Promise<void> {
     const root = await this.#call(action, () => unless('ENOENT', stat(this.#root)));
     const next = 'Check the URL, and that the volume is mounted';
-    if (root === undefined) throw new StoreError(`cannot ${action}: the directory ${this.#root} does not exist`, { next });
+    const create = `${next}. For a new archive, create the directory`;
+    if (root === undefined) throw new StoreError(`cannot ${action}: the directory ${this.#root} does not exist`, { next: create });
     const seen = this.#rootSeen ?? root;
     const isReplaced = seen.dev !== root.dev || seen.ino !== root.ino;
     if (isReplaced && withoutSystemFiles(await this.#call(action, () => readdir(this.#root))).length === 0)

@@ -34,7 +34,7 @@ export interface StoreOptions {
   /** A read-only store creates nothing, and rejects `create` and `replace`. */
   readonly isReadOnly: boolean;
   /** A missing directory is an error, instead of being created. */
-  readonly mustExist?: boolean | undefined;
+  readonly needsDirectory?: boolean | undefined;
   /** For a caller that has no retry loop of its own. By default, a request is retried for a few seconds. */
   readonly retry?: RetryPolicy | undefined;
 }

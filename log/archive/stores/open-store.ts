@@ -1,6 +1,4 @@
 // Opens the object store that an archive's URL names.
-import { existsSync } from 'node:fs';
-import { dirname } from 'node:path';
 import { type BucketUrl, parseArchiveUrl } from './archive-url.ts';
 import type { Driver } from './driver.ts';
 import { FileStore } from './file-store.ts';
@@ -28,18 +26,8 @@ async function openRemoteStore(location: BucketUrl, settings: StoreSettings, opt
   return new RemoteStore(location, await openDriver(location.bucket, { ...settings, url: location.url }, options), options);
 }
 
-/**
- * Runs `checkWritable` for a command. It creates no directory, which would belong to the user of the command instead of
- * the node's. If the node would create one, the nearest existing ancestor is checked in its place.
- */
-export async function checkStoreWrites(
-  settings: StoreSettings,
-  env: StoreOptions['env'],
-  { mustExist }: Pick<StoreOptions, 'mustExist'> = {},
-): Promise<void> {
-  let location = parseArchiveUrl(settings.url);
-  while (location.kind === 'file' && !mustExist && !existsSync(location.path)) location = { ...location, path: dirname(location.path) };
-  const options = { env, isReadOnly: false, mustExist: true };
-  const store = await (location.kind === 'file' ? FileStore.open(location, options) : openRemoteStore(location, settings, options));
+/** Runs `checkWritable` for a command. As for a node, a missing directory is an error. */
+export async function checkStoreWrites(settings: StoreSettings, env: StoreOptions['env']): Promise<void> {
+  const store = await openStore(settings, { env, isReadOnly: false, needsDirectory: true });
   await store.checkWritable().finally(() => store.close());
 }

@@ -19,7 +19,6 @@ test('empty nodes wait for a restore, even if the creator of the genesis has no 
   };
   assert.equal(await pay(), false);
   await until('the payment is archived', async () => (await run('status')).out.includes('offset 1   lag 0 ms'));
-  assert.match((await run('doctor', '--config', cluster.configFile('n1'))).out, /WARN .*is not mounted.*archive\.mustExist/s);
   await emptyAll();
 
   const file = cluster.configFile('n1');

@@ -1,22 +1,21 @@
 // A node with an empty data directory starts before the volume of its `file://` archive is mounted.
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
-import { mkdir, readFile, rename, rm } from 'node:fs/promises';
+import { mkdir, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import { metricsAddress } from '../../support/alerts.ts';
 import { commandsOf, startCluster, temporaryDirectory, until } from '../../support/processes.ts';
 
-test('with archive.mustExist, the node neither creates the directory nor pays an old key again', async (context) => {
+test('the node neither creates the directory nor pays an old key again', async (context) => {
   const volume = join(await temporaryDirectory(context), 'volume');
   await mkdir(join(volume, 'archive'), { recursive: true });
   const url = pathToFileURL(join(volume, 'archive')).href;
-  const cluster = await startCluster(context, { nodes: 1, archive: { url, mustExist: true }, hasMetrics: true });
+  const cluster = await startCluster(context, { nodes: 1, archive: { url }, hasMetrics: true });
   const { run } = commandsOf(cluster);
   assert.equal((await run('submit', 'payment', '--key', 'payout-1')).code, 0);
   await until('the payment is archived', async () => (await run('status')).out.includes('offset 1   lag 0 ms'));
-  assert.doesNotMatch(await readFile(cluster.logFile('n1'), 'utf8'), /mustExist/);
   await cluster.stop();
   await rm(cluster.dataDirectory('n1'), { recursive: true });
   await rename(volume, `${volume}-unmounted`);
@@ -29,10 +28,4 @@ test('with archive.mustExist, the node neither creates the directory nor pays an
 
   await rename(`${volume}-unmounted`, volume);
   await until('the node names the restore', async () => (await readiness()).includes(`ledgerline restore ${url}`));
-});
-
-test('without archive.mustExist, the node logs a warning', async (context) => {
-  const url = pathToFileURL(join(await temporaryDirectory(context), 'archive')).href;
-  const cluster = await startCluster(context, { nodes: 1, archive: { url } });
-  assert.match(await readFile(cluster.logFile('n1'), 'utf8'), /warn.*archive\.mustExist is not set/i);
 });

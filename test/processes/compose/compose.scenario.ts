@@ -79,7 +79,7 @@ describe('Compose', { skip: needs('root', 'cgroup v1', 'Bash', 'Docker Compose',
     const events = shell(
       "docker events --filter event=die --filter event=health_status --format 'event {{.Actor.Attributes.name}} {{.Action}}' &",
       'trap "kill $!" EXIT',
-      'export LEDGERLINE_HIDE_COMPACTED_TAGS=false',
+      'export LEDGERLINE_LOG_LEVEL=debug',
       ...commandsUnder('Change a setting'),
       'ledgerline status',
     ).match(/(?<=^event ledgerline-)n\d-1 .*/gm);
@@ -87,7 +87,7 @@ describe('Compose', { skip: needs('root', 'cgroup v1', 'Bash', 'Docker Compose',
       events,
       ['n1', 'n2', 'n3'].flatMap((node) => [`${node}-1 die`, `${node}-1 health_status: healthy`]),
     );
-    assert.equal(shell('for node in n1 n2 n3; do docker compose exec -T $node env; done').match(/COMPACTED_TAGS=false/g)?.length, 3);
+    assert.equal(shell('for node in n1 n2 n3; do docker compose exec -T $node env; done').match(/LOG_LEVEL=debug/g)?.length, 3);
   });
 
   test('a debug bundle outlives its container', () => {

@@ -133,8 +133,7 @@ test('missing permissions, a full volume and missing hard links are explained', 
 test('the check of a location leaves no file or directory, whether or not the location exists', async (t) => {
   const { root, url } = await newRoot(t);
   const tree = () => readdir(join(root, '..', '..'), { recursive: true });
-  await checkStoreWrites({ url }, {});
-  await assert.rejects(checkStoreWrites({ url }, {}, { mustExist: true }), /does not exist/);
+  await assert.rejects(checkStoreWrites({ url }, {}), /does not exist/);
   assert.deepEqual(await tree(), []);
   const store = await openFor(t, { url });
   for (const name of ['before-the-first-object', 'after-it']) {

@@ -250,7 +250,7 @@ test('resume waits for an unreachable archive, and sees a run that begins meanwh
   const refused = assert.rejects(waiting, { code: 'NOT_READY', message: /unfinished: [^;]*$/ });
   await reconcile(cluster, source, '--apply');
   await rm(mount);
-  await mkdir(mount);
+  await mkdir(join(mount, 'archive'), { recursive: true });
   await refused;
   await reconcile(cluster, source, '--apply', '--exclude', '1:lost');
   assert.equal((await run('resume')).code, 0);

@@ -252,11 +252,6 @@ describe('the rendered chart', { skip: needs('Helm') }, () => {
     assert.notDeepEqual(templateOf({ config: {} }), template);
   });
 
-  test('gives a new installation hidden tags, but not a moved one', () => {
-    assert.equal(environmentOf(find(releases.full, 'StatefulSet/ledger')).LEDGERLINE_HIDE_COMPACTED_TAGS, 'true');
-    assert.equal(environmentOf(find(releases.moved, 'StatefulSet/ledgerline')).LEDGERLINE_HIDE_COMPACTED_TAGS, undefined);
-  });
-
   test('keeps the names, immutable fields and configuration of a moved installation', () => {
     const fixedOf = ({ spec }: Manifest) => [
       spec.selector,

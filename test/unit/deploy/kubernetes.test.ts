@@ -102,18 +102,6 @@ test('the shared configuration is valid for every pod name', async () => {
   assert.deepEqual(readdirSync(FOLDER).sort(), used.sort());
 });
 
-test('only an optional ConfigMap hides compacted tags, by a variable that a rollback ignores', () => {
-  const [, name, key] =
-    /create configmap (\S+) --from-literal=(\w+)=true/.exec(readFileSync(join(FOLDER, 'stateful-set.yaml'), 'utf8')) ?? [];
-  const { containers } = (read('stateful-set.yaml') as StatefulSet).spec.template.spec;
-  const expected = { name: 'LEDGERLINE_HIDE_COMPACTED_TAGS', valueFrom: { configMapKeyRef: { name, key, optional: true } } };
-  assert.deepEqual(
-    containers[0]?.env.find((one) => one.name === expected.name),
-    expected,
-  );
-  assert.doesNotMatch(readFileSync(join(FOLDER, 'node.yaml'), 'utf8'), /hideCompactedTags/);
-});
-
 test('commands in a pod can write to the temporary directory and to the working directory', () => {
   const { containers, volumes } = (read('stateful-set.yaml') as StatefulSet).spec.template.spec;
   const mount = containers[0]?.volumeMounts.find(({ mountPath }) => mountPath === '/tmp');

@@ -37,8 +37,8 @@ test('the product accepts every configuration and command line of the example', 
     const { code, err } = await commandInProcess(['serve', '--check-config', '--config', file], {
       env: { LEDGERLINE_NODE_DATA: path('data') },
     });
-    const { node, storage, archive } = await loadConfig(file, {});
-    assert.deepEqual([code, err, node.id, storage.hideCompactedTags, archive?.settings.region], [0, '', `n${at + 1}`, true, 'eu-west-1']);
+    const { node, archive } = await loadConfig(file, {});
+    assert.deepEqual([code, err, node.id, archive?.settings.region], [0, '', `n${at + 1}`, 'eu-west-1']);
   }
   for (const [machine, unit, file] of [
     ['edge', 'gateway', 'ledgerline-gateway/environment'],

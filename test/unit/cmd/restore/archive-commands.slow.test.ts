@@ -296,12 +296,11 @@ test('a restore warns about a previous archive that it cannot compare, unless it
   }
 });
 
-test('a restore warns if the directory of the new archive must exist, and does not', async (context) => {
+test('a restore warns if the directory of the new archive does not exist', async (context) => {
   const saved = await regularArchive(context, { entries: 1 });
   const path = join(saved.directory, 'next');
-  const warnings = async (mustExist: boolean) => (await restore(saved, [], { archive: { url: pathToFileURL(path).href, mustExist } })).err;
-  assert.match(await warnings(true), /WARNING: .*next does not exist, .*mustExist/);
-  assert.doesNotMatch(await warnings(false), /mustExist/);
+  const warnings = async () => (await restore(saved, [], { archive: { url: pathToFileURL(path).href } })).err;
+  assert.match(await warnings(), /WARNING: .*next does not exist/);
   await mkdir(path);
-  assert.doesNotMatch(await warnings(true), /mustExist/);
+  assert.doesNotMatch(await warnings(), /does not exist/);
 });

@@ -277,10 +277,13 @@ function newArchives({ path, url, write, addSuccessor }: World): Case[] {
       },
     },
     {
-      name: 'the directory of archive.url need not exist',
+      name: 'the directory of archive.url must exist',
       arrange: () => rm(path('next'), { recursive: true }),
-      expected: RESTORED,
-      differences: { bundles: released('a bundle sets archive.mustExist', refused(/^DEPLOY: .*cannot be used/)) },
+      expected: refused(/^USAGE: archive.url is not writable.*does not exist/),
+      differences: {
+        bundles: checkedAsService(/^DEPLOY: .*cannot be used/),
+        chart: released('the hook creates it, because no operator can reach the volume', RESTORED),
+      },
     },
     {
       name: 'other files in archive.url stop a recovery',

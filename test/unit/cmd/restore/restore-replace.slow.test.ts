@@ -34,6 +34,7 @@ async function siteOf(scope: TestContext, options: Omit<Parameters<typeof regula
   const path = (...names: string[]) => join(saved.directory, ...names);
   const urlOf = (name: string) => pathToFileURL(path(name)).href;
   const from = saved.archive.url;
+  for (const name of ['next', 'of-n1', 'of-n2']) await mkdir(path(name));
   const restore = async (words: readonly string[], { id = 'n1', archive = { url: urlOf('next') }, onWait }: Run = {}) => {
     const initialMembers = [1, 2, 3].map((n) => ({ id: `n${n}`, peer: `127.0.0.1:100${n}`, client: `127.0.0.1:200${n}` }));
     await writeFile(path(`${id}.yaml`), JSON.stringify({ node: { id, data: id }, cluster: { initialMembers, partitions }, archive }));
@@ -141,7 +142,7 @@ test('an unusable archive.url marks nothing', async (scope) => {
     [{ url: await successorOf(scope, from) }, /in use.*archive.json/],
     [{ url: urlOf('occupied') }, /in use/],
     [{ url: urlOf('occupied/file/below') }, /ENOTDIR/],
-    [{ url: urlOf('unmounted'), mustExist: true }, /not writable/],
+    [{ url: urlOf('unmounted') }, /not writable/],
     [{ url: urlOf('next'), keyFile: path('occupied', 'file') }, /32-byte key/],
   ] as const)
     await refuses([from], problem, { archive });

@@ -137,9 +137,9 @@ test('a restored cluster does not write to its source, even if that is empty', a
   assert.deepEqual(await readdir(path), []);
 });
 
-test('a running node does not create a directory that must exist', async (t) => {
+test('a running node does not create the directory of its archive', async (t) => {
   const { path, connect } = await site(t);
-  const config = parse(`archive: { url: "${pathToFileURL(path)}/a/b", mustExist: true }`).archive ?? assert.fail('an archive');
+  const config = parse(`archive: { url: "${pathToFileURL(path)}/a/b" }`).archive ?? assert.fail('an archive');
   await assert.rejects(connect({ config }).openWritable(config, writerOf(config)), { code: 'STORE', message: /does not exist/ });
   assert.deepEqual(await readdir(path), []);
 });

@@ -9,14 +9,14 @@ import { BootstrapGuard } from '../../../../cmd/server/archive/bootstrap-guard.t
 import { temporaryDirectory } from '../../../support/processes.ts';
 
 /** Guards the directory `archive`, after creating these files. A name that ends with a slash is a directory. */
-async function guardWith(t: TestContext, names: readonly string[], options = { mustExist: false }) {
+async function guardWith(t: TestContext, names: readonly string[]) {
   const root = await temporaryDirectory(t);
   for (const name of names) {
     await mkdir(join(root, dirname(name)), { recursive: true });
     await (name.endsWith('/') ? mkdir(join(root, name)) : writeFile(join(root, name), 'unreadable'));
   }
   const path = join(root, 'archive');
-  const guard = new BootstrapGuard({ url: pathToFileURL(path).href }, {}, options);
+  const guard = new BootstrapGuard({ url: pathToFileURL(path).href }, {});
   t.after(() => guard.close());
   const nextBlocker = async (): Promise<string | undefined> => {
     for (const before = guard.blocker(); guard.blocker() === before; ) await setImmediate();
@@ -26,8 +26,8 @@ async function guardWith(t: TestContext, names: readonly string[], options = { m
   return { path, nextBlocker };
 }
 
-test('a missing directory, empty directories and unrelated files do not block', async (t) => {
-  for (const names of [[], ['archive/partition-0001/chunks/', 'archive/notes.txt', 'archive/other/archive.json']])
+test('empty directories and unrelated files do not block', async (t) => {
+  for (const names of [['archive/'], ['archive/partition-0001/chunks/', 'archive/notes.txt', 'archive/other/archive.json']])
     assert.equal(await (await guardWith(t, names)).nextBlocker(), undefined);
 });
 
@@ -42,8 +42,9 @@ test('archive.json or an object of a partition blocks, even if it cannot be deco
 test('an unusable location blocks until it works, and is checked again after that', async (t) => {
   t.mock.timers.enable({ apis: ['setTimeout'] });
   const { path, nextBlocker } = await guardWith(t, ['archive']);
-  assert.match((await nextBlocker()) ?? '', /until it can read.*ledgerline restore file:.*EEXIST/);
+  assert.match((await nextBlocker()) ?? '', /until it can read.*ledgerline restore file:.*ENOTDIR/);
   await rm(path);
+  await mkdir(path);
   t.mock.timers.tick(2_000);
   assert.equal(await nextBlocker(), undefined);
   await writeFile(join(path, 'archive.json'), '');
@@ -54,9 +55,9 @@ test('an unusable location blocks until it works, and is checked again after tha
   assert.match((await nextBlocker()) ?? '', /does not exist/);
 });
 
-test('a directory that must exist blocks until it does, and is not created', async (t) => {
+test('a missing directory blocks until it exists, and is not created', async (t) => {
   t.mock.timers.enable({ apis: ['setTimeout'] });
-  const { path, nextBlocker } = await guardWith(t, [], { mustExist: true });
+  const { path, nextBlocker } = await guardWith(t, []);
   assert.match((await nextBlocker()) ?? '', /does not exist.*the volume is mounted/);
   await mkdir(path);
   t.mock.timers.tick(2_000);

@@ -278,11 +278,15 @@ test('the documented example is accepted and shows the defaults', () => {
   assert.equal(config.cluster.initialMembers.length, 3);
 });
 
-test('compacted tags are hidden only on request, and the variable overrides the key', () => {
-  const enabled = `${GOOD}accounts: { hideCompactedTags: true }\n`;
-  const hides = (text: string, value = '') => parse(text, { LEDGERLINE_HIDE_COMPACTED_TAGS: value }).storage.hideCompactedTags === true;
-  assert.deepEqual([hides(GOOD), hides(enabled), hides(GOOD, 'true'), hides(enabled, 'false')], [false, true, true, false]);
-  assert.throws(() => hides(GOOD, 'yes'), /LEDGERLINE_HIDE_COMPACTED_TAGS: accounts.hideCompactedTags: expected true or false/);
+test('the retired keys change nothing, and an unsafe value is reported', () => {
+  const text = (value: boolean) => `${GOOD}archive: { url: "file:///a", mustExist: ${value} }
+accounts: { hideCompactedTags: ${value} }
+`;
+  const plain = parse(`${GOOD}archive: { url: "file:///a" }
+`);
+  assert.deepEqual(parse(text(true), { LEDGERLINE_HIDE_COMPACTED_TAGS: 'true' }), plain);
+  const { notices = [], ...rest } = parse(text(false));
+  assert.deepEqual([rest, notices.length], [plain, 2]);
 });
 
 test('account limits need the role admin, unless the configuration names writer', () => {

@@ -65,12 +65,11 @@ async function nodeIn(context: TestContext) {
   };
 }
 
-test('a missing archive is expected only before the node starts, and the check creates nothing', async (context) => {
+test('a missing directory fails the check, and the check creates nothing', async (context) => {
   const { directory, path, url, check } = await nodeIn(context);
   assert.equal(await check(undefined), '');
-  assert.equal(await check({ url }), 'WARN URL does not exist, and the node creates it when it starts');
+  assert.equal(await check({ url }), 'FAIL URL does not exist');
   assert.match(await check({ url }, { pid: process.pid }), /^FAIL .*does not exist/);
-  assert.equal(await check({ url, mustExist: true }), 'FAIL URL does not exist, and archive.mustExist is set');
   assert.deepEqual(await readdir(directory), ['node.yaml']);
   await mkdir(path);
   assert.equal(await check({ url }), 'OK URL is reachable, and holds no archive yet');

@@ -179,10 +179,13 @@ test('a port in use is reported, unless the node itself holds it', async (contex
 
 test('ports exposed without TLS are reported', async (context) => {
   const { config } = await machineIn(context);
-  assert.match(summary(protectionFindings({ config })), /^OK there is no TLS, and only this machine/);
+  const findings = (subject: object) => summary(protectionFindings({ config, env: {}, pid: undefined, ...subject }));
+  assert.match(findings({}), /^OK there is no TLS, and only this machine/);
   const open = { ...config, listen: { ...config.listen, client: '0.0.0.0:7401' } };
-  assert.match(summary(protectionFindings({ config: open })), /^WARN any client that can reach 0\.0\.0\.0:7401 can read and write/);
-  assert.match(summary(protectionFindings({ config: { ...open, tls: { ca: '', certificate: '', key: '' } } })), /^OK/);
+  assert.match(findings({ config: open }), /^FAIL .*has no tls section/);
+  for (const more of [{ pid: 1 }, { env: { LEDGERLINE_PLAINTEXT: 'accepted' } }])
+    assert.match(findings({ config: open, ...more }), /^WARN any client that can reach 0\.0\.0\.0:7401 can read and write/);
+  assert.match(findings({ config: { ...open, tls: { ca: '', certificate: '', key: '' } } }), /^OK/);
 });
 
 test('expiring, expired, mismatched and insufficiently protected certificates are reported', async (context) => {

@@ -130,13 +130,12 @@ test('COMPACTED does not tell a grant with `readTags` whether a compacted transa
   await run(accounts.grant({ key: 'no-prefix', name: 'shop', read: ['b'] }));
   for (const customer of ['ann', 'bob']) await assert.rejects(search({ tags: { customer } }), { code: 'COMPACTED' }, customer);
   await run(accounts.grant({ key: 'narrow', name: 'shop', keyPrefix: 'other:' }));
-  assert.deepEqual((await search({ tags: { order: '2' } })).offsets, [offset]);
+  await assert.rejects(search({ tags: { order: '2' } }), { code: 'COMPACTED' });
 });
 
-test('with `hideCompactedTags`, COMPACTED confirms no tag or hold to any grant, and other roles search as before', async (t) => {
+test('COMPACTED confirms no tag or hold to any grant, and other roles search as before', async (t) => {
   const { run, cluster, accounts, load, search, scoped } = await scopedWorld(t, {
     retention: { keep: 'snapshot' },
-    hideCompactedTags: true,
   });
   await run(accounts.grant({ key: 'plain', name: 'shop', keyPrefix: 'shop:', read: ['b'] }));
   await run(accounts.hold({ key: 'other:ann', ...VISIBLE_LEG, tags: { customer: 'ann', order: '1' } }));
@@ -158,9 +157,9 @@ test('with `hideCompactedTags`, COMPACTED confirms no tag or hold to any grant, 
   assert.equal(rights?.name, 'shop', 'a tail reports the rights before it fails with COMPACTED');
 });
 
-test('with `hideCompactedTags`, a search of history whose loss is accepted fails for every tag', async (t) => {
+test('a search of history whose loss is accepted fails for every tag', async (t) => {
   const lostThrough = 10;
-  const storage = { retention: { keep: 'snapshot' }, hideCompactedTags: true } as const;
+  const storage = { retention: { keep: 'snapshot' } } as const;
   const { cluster, load, search } = await scopedWorld(t, storage, (nodes) => {
     const archive = new RecordedArchive(() => assert.fail('the search has no candidate'), nodes.time);
     archive.advanceTo(Number.MAX_SAFE_INTEGER);
