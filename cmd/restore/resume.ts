@@ -2,8 +2,9 @@
 // See docs/internals/restores.md ("The guards of resume").
 import { setTimeout as delay } from 'node:timers/promises';
 import { type ClusterStatus, LedgerlineError } from '@ledgerline/client';
-import { resumeKeyOf, wasRestoredPaused } from '@ledgerline/client/internal';
+import { ancestryOf, resumeKeyOf, wasRestoredPaused } from '@ledgerline/client/internal';
 import { CommandError, EXIT } from '../shared/exit.ts';
+import { shellLine } from '../shared/shell.ts';
 import { isOfSource } from '../shared/status/archive-status.ts';
 import { type Reader, ReconciliationRecord } from './reconciliation-record.ts';
 
@@ -21,8 +22,8 @@ export interface ResumeOptions {
   readonly force?: boolean;
   /** How long the nodes may take to establish that the archive is theirs. Default: `timeoutMs`. */
   readonly archiveWaitMs?: number;
-  /** The command that a refusal suggests, with the flags for the cluster. */
-  readonly forceCommand?: string;
+  /** The flags for the cluster, in the commands that a refusal suggests. */
+  readonly flags?: readonly string[];
 }
 
 interface Objection {
@@ -39,11 +40,11 @@ export class ResumeRefusal extends CommandError {
   /** Other settings of the nodes can end it. */
   readonly isOnlyArchive: boolean;
 
-  constructor(objections: readonly Objection[], { forceCommand = 'ledgerline resume --force' }: ResumeOptions) {
+  constructor(objections: readonly Objection[], { flags = [] }: ResumeOptions) {
     const remedies = [...new Set(objections.map(({ remedy }) => remedy))];
     super(`no partition was resumed: ${objections.map(({ text }) => text).join('; ')}`, {
       code: objections.every(({ isTransient }) => isTransient) ? 'NOT_THERE_YET' : 'NOT_READY',
-      hint: `${remedies.join('; ')}. To accept the risk of lost or repeated payments, run ${forceCommand}`,
+      hint: `${remedies.join('; ')}. To accept the risk of lost or repeated payments, run ${shellLine(['ledgerline', 'resume', '--force', ...flags])}`,
     });
     this.isOnlyArchive = objections.every(({ guard }) => guard === 'archive');
   }
@@ -66,11 +67,6 @@ export async function resumeCluster(
   const blocking = objections.filter(({ isWarning }) => !isWarning);
   if (blocking.length > 0 && !options.force) throw new ResumeRefusal(blocking, options);
   for (const { text } of blocking) note(`WARNING: --force overrides: ${text}`);
-  const unchecked = records.filter(({ exists }) => !exists).map(({ partition }) => partition);
-  if (unchecked.length > 0)
-    note(
-      `WARNING: no reconciliation is recorded for partition ${unchecked.join(', ')}, so lost payments, revocations and freezes may be missing`,
-    );
   for (const partition of paused) {
     await ledger.resolve(resumeKeyOf(ledger.cluster), { partition, signal }).catch((cause: unknown) => {
       if (!LedgerlineError.is(cause)) throw cause;
@@ -81,11 +77,11 @@ export async function resumeCluster(
   return { resumed: paused, overridden: blocking.map(({ text }) => text) };
 }
 
-/** The error with which `resumeCluster` would refuse an unfinished reconciliation, if any. It writes nothing. */
+/** The error with which `resumeCluster` would refuse a missing or unfinished reconciliation, if any. It writes nothing. */
 export async function reconciliationRefusal(client: Client): Promise<CommandError | undefined> {
   const objections: Objection[] = [];
   for (const partition of await pausedPartitions(client))
-    objections.push(...(await recordObjections(new ReconciliationRecord(partition, client), { force: false })));
+    objections.push(...(await recordObjections(new ReconciliationRecord(partition, client), client, {})));
   return objections.length === 0 ? undefined : new ResumeRefusal(objections, {});
 }
 
@@ -105,7 +101,7 @@ async function pausedPartitions({ ledger, signal }: Client): Promise<number[]> {
 async function objectionsOf(records: readonly ReconciliationRecord[], client: Client, options: ResumeOptions): Promise<Objection[]> {
   const { ledger, signal, timeoutMs } = client;
   const { force = false, archiveWaitMs = timeoutMs } = options;
-  const readRecords = async () => (await Promise.all(records.map((record) => recordObjections(record, { force })))).flat();
+  const readRecords = async () => (await Promise.all(records.map((record) => recordObjections(record, client, options)))).flat();
   const isDecided = (await readRecords()).length > 0 || force;
   const end = performance.now() + (isDecided ? 0 : archiveWaitMs);
   for (;;) {
@@ -117,7 +113,11 @@ async function objectionsOf(records: readonly ReconciliationRecord[], client: Cl
   }
 }
 
-async function recordObjections(record: ReconciliationRecord, { force }: { readonly force: boolean }): Promise<Objection[]> {
+async function recordObjections(
+  record: ReconciliationRecord,
+  { ledger }: Client,
+  { force, flags = [] }: ResumeOptions,
+): Promise<Objection[]> {
   try {
     await record.catchUp();
   } catch (error) {
@@ -127,7 +127,14 @@ async function recordObjections(record: ReconciliationRecord, { force }: { reado
     return [{ guard: 'record', text, remedy: 'check that the last run of ledgerline reconcile was clean' }];
   }
   const remedy = 'repeat ledgerline reconcile --apply until nothing is missing or differs';
-  return record.objection === undefined ? [] : [{ guard: 'record', text: record.objection, remedy }];
+  if (record.objection !== undefined) return [{ guard: 'record', text: record.objection, remedy }];
+  // Only the run for the replaced cluster records what that one had left unreconciled. A node may lack the ancestry.
+  const [replaced] = await ancestryOf(ledger);
+  if (replaced === undefined ? record.exists : record.stateOf(replaced.cluster) === 'clean') return [];
+  const text = `partition ${record.partition} is not reconciled, so lost payments, revocations and freezes may be missing`;
+  const command = shellLine(['ledgerline', 'reconcile', 'SOURCE', '--apply', ...flags]);
+  const sources = 'the data directories of the replaced cluster or, if none survives, the backup or archive that you restored';
+  return [{ guard: 'record', text, remedy: `run ${command}, where SOURCE is ${sources}` }];
 }
 
 /** A node reports an offset only for an archive whose `archive.json`, which is created once, names its cluster. */

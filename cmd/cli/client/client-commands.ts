@@ -113,7 +113,7 @@ export type GetArguments = ArgumentsOf<typeof GET>;
 
 export const STATUS = command('status', 'Show leaders, offsets and chain digests of every node', {
   ...SHARED,
-  check: toggle('For scripts: exit 1 if something needs attention, such as a node that is down or full'),
+  check: toggle('For scripts: exit 1 if something needs attention, such as a node that is down or full, or a paused cluster'),
   'max-lag': text('Exit 1 if a reachable node lags by more entries than this'),
   'max-repaired': text('Exit 1 if a node has repaired more than this many corrupt log ranges since it started'),
 });
@@ -158,6 +158,6 @@ export const RESOLVE = command('resolve <key>', 'Resolve an in-doubt key: report
 
 export const RESUME = command('resume', 'End the pause of a restored cluster, once it is reconciled', {
   ...SHARED,
-  force: toggle('Resume even if a reconciliation is unfinished, or the archive may belong to another cluster'),
+  force: toggle('Resume even if the reconciliation is missing or unfinished, or the archive may belong to another cluster'),
 });
 export type ResumeArguments = ArgumentsOf<typeof RESUME>;

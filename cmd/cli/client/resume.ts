@@ -1,7 +1,6 @@
 // `ledgerline resume`: its flags and its output.
 import { RESUME_AGAIN, resumeCluster } from '../../restore/resume.ts';
 import { CommandError, describeError, EXIT, type ExitCode } from '../../shared/exit.ts';
-import { shellLine } from '../../shared/shell.ts';
 import { type Context, withClient } from '../common/context.ts';
 import { connectionFlags } from '../common/printed-commands.ts';
 import type { ResumeArguments } from './client-commands.ts';
@@ -12,10 +11,9 @@ export async function runResume(args: ResumeArguments, context: Context): Promis
   return withClient(context, { ...args, reconcile: true }, async ({ ledger, render, settings, signal, writes }) => {
     const { force } = args;
     const client = { ledger, signal, timeoutMs: settings.timeoutMs, note: (text: string) => render.note(text) };
-    const forceCommand = shellLine(['ledgerline', 'resume', '--force', ...connectionFlags(args)]);
     const { resumed, overridden } = await writes.send(
       () => RESUME_AGAIN,
-      () => resumeCluster(client, { force, forceCommand }),
+      () => resumeCluster(client, { force, flags: connectionFlags(args) }),
     );
     const text = resumed.length === 0 ? 'the cluster is not paused' : 'resumed: all partitions accept writes, and overdue holds expire';
     render.document({ resumed, ...(force && { overridden }) }, () => text);

@@ -35,7 +35,8 @@ export async function runStatus(args: StatusArguments, context: Context): Promis
     const above = exceededThresholds(status, maxima);
     for (const message of above) render.note(message);
     const without = status.partitions.filter((partition) => partition.committed === undefined);
-    if (without.length === 0) return above.length > 0 || (args.check === true && warnings.length > 0) ? EXIT.failed : EXIT.ok;
+    const needsAttention = warnings.length > 0 || pauseText(status) !== undefined;
+    if (without.length === 0) return above.length > 0 || (args.check === true && needsAttention) ? EXIT.failed : EXIT.ok;
     render.note(withoutQuorum(without));
     return EXIT.noQuorum;
   });

@@ -1,4 +1,4 @@
-// Detects an unfinished reconciliation before `restore.reconciled` removes what the operator needs to finish it: the
+// Detects a missing or unfinished reconciliation before `restore.reconciled` removes what an operator needs for it: the
 // reconcile gateway, and the pods that export old claims. `resume` checks it again, with its other guards.
 import { Ledgerline, LedgerlineError, type TlsOptions } from '@ledgerline/client';
 import { reconciliationRefusal } from '../../restore/resume.ts';

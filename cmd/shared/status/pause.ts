@@ -1,4 +1,4 @@
-// Describes the pause of a restored cluster. It is not a concern, because rollouts wait for `status --check` to pass.
+// Describes the pause of a restored cluster. It fails `status --check`, but is no concern: the installers continue.
 import type { ClusterStatus } from '@ledgerline/client';
 
 export const PAUSE_REMEDY = 'run `ledgerline reconcile SOURCE --apply` on the old data, then run `ledgerline resume`';

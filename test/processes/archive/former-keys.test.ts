@@ -57,7 +57,7 @@ test('history under a former key stays readable and restorable', async (t) => {
   await until('the node records its move', () => existsSync(path('second/notice-1.json')), SETTLE_MS);
   await cluster.stop();
 
-  await describeSite('fourth', '01', { from: urlOf('second'), fenced: true, paused: true });
+  await describeSite('fourth', '01', { from: urlOf('second'), fenced: true });
   const [machine, bundle, backup] = [new TestMachine(path('root')), path('site/n1'), path('left')];
   const context = { env: {}, signal: t.signal, isTerminal: false, async sleep() {}, streams: { out() {}, err() {} } };
   await runSalvage({ bundle, backup, directories: [path('survivor')] }, context, machine);

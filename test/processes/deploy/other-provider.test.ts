@@ -73,7 +73,7 @@ describe('a restore into another provider', { skip: needs('Azurite', 'a newer No
 
     test(`a bundle salvages and restores from ${source} to ${target}`, async (t) => {
       const { path, from, url, env, data, context, proxy, lines, describeSite, replacedBy } = await setUpPair(t);
-      await describeSite({ from, fenced: true, paused: true });
+      await describeSite({ from, fenced: true });
       const [first, second, backup] = [new TestMachine(path('root-1')), new TestMachine(path('root-2')), path('left')];
       await runSalvage({ bundle: path('site/n1'), backup, directories: [data] }, context, first);
       assert.notEqual(proxy.requests.length, 0);

@@ -191,7 +191,7 @@ test('the overlay restores the archive after the loss of all volumes', async () 
   await scaleToZero();
   await kubectl('apply', '-k', join(namespace.directory, 'kubernetes'));
   await rolledOut();
-  await kubectl('exec', 'ledgerline-0', '--', 'ledgerline', 'resume');
+  await kubectl('exec', 'ledgerline-0', '--', 'ledgerline', 'resume', '--force');
   payments.resume(await namespace.connect('ledgerline', tls));
   await payments.more();
   await payments.verify();

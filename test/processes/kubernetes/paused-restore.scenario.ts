@@ -9,7 +9,7 @@ import { after, before, test } from 'node:test';
 import { Ledgerline } from '@ledgerline/client';
 import { Agent, fetch } from 'undici';
 import { commandsIn, readPage, yamlIn } from '../../support/page.ts';
-import { Cleanups } from '../../support/processes.ts';
+import { Cleanups, SETTLE_MS } from '../../support/processes.ts';
 import { LAST_RELEASE, releasedVersion } from '../../support/released.ts';
 import { buildImage } from './harness/images.ts';
 import { eventually, Namespace, run, stepsOf } from './harness/namespace.ts';
@@ -22,7 +22,7 @@ after(() => scope.run());
 const PAGE = 'docs/operating/kubernetes-restore.md';
 const TIMEOUT = '--timeout=15m';
 const SECRETS = { credentialsSecret: 's3', keySecret: 'archive-key' };
-const UNFINISHED = /no partition was resumed: the reconciliation of partition 1 is unfinished.*ledgerline resume --force/s;
+const UNRECONCILED = /no partition was resumed: partition 1 is not reconciled.*ledgerline resume --force/s;
 const ORDER = { from: 'wallet', to: 'sales', amount: 700n };
 
 let ns: Namespace;
@@ -119,7 +119,12 @@ async function drill(): Promise<void> {
   await checkReleasedValues(settings);
   await ns.install('drill', settings, TIMEOUT);
   const drillTls = await ns.tlsFiles('drill-operator-tls');
-  await using copy = await ns.connect('drill', drillTls);
+  await using copy = await Ledgerline.connect(`${ns.url('drill')}?drill=true`, {
+    tls: drillTls,
+    deadlineMs: SETTLE_MS,
+    defaultDeadlineMs: SETTLE_MS,
+  });
+  await assert.rejects(Ledgerline.connect(ns.url('drill'), { tls: drillTls }), { code: 'WRONG_CLUSTER' });
   const balance = async () => (await copy.accounts().get('load:shop'))?.balance ?? 0n;
   const restored = await balance();
   assert.ok(restored >= archived);
@@ -205,9 +210,9 @@ test('a paused restore pays every order once', async (context) => {
     const download = commandsOf('2-reconcile').filter((line) => !reconciles.includes(line));
     await ns.shell(download);
     for (const command of [withArchive, withClaims]) await assert.rejects(ns.shell([command]), /order:attempt-2/);
-    await assert.rejects(ns.kubectl('exec', 'ledger2-0', '--', 'ledgerline', 'resume'), UNFINISHED);
+    await assert.rejects(ns.kubectl('exec', 'ledger2-0', '--', 'ledgerline', 'resume'), UNRECONCILED);
     await assert.rejects(markReconciled('ledger2'), /ledger2-prepare/);
-    assert.match(await ns.kubectl('logs', 'job/ledger2-prepare'), UNFINISHED);
+    assert.match(await ns.kubectl('logs', 'job/ledger2-prepare'), UNRECONCILED);
     assert.ok(await isPaused());
     assert.equal(await podsOf('ledger2-gateway'), '');
     await assert.rejects(order('ledger2-reconcile', 'order:attempt-2'), /WOULD_DECLINE/);

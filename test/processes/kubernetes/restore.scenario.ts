@@ -1,5 +1,5 @@
-// Follows docs/operating/kubernetes-restore.md through the loss of one, two and three volumes. It uses only values that
-// 0.6.0 had, so no restore pauses. Each test continues from the previous one.
+// Follows docs/operating/kubernetes-restore.md through the loss of one, two and three volumes. Each test continues
+// from the previous one.
 
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
@@ -66,7 +66,11 @@ const rejoins = async (pod: string) => {
 };
 const restore = async (release: keyof typeof urls, value: object) => {
   await ns.upgrade(release, valuesOf(urls[release], value), '--install', '--timeout=10m', '--set=gateway.replicas=1');
-  assert.match(await follow('kubectl get configmap', release), /LAST OFFSET.*is not paused/s);
+  assert.match(await follow('kubectl get configmap', release), /LAST OFFSET.*is paused/s);
+  const inPod = (...words: string[]) => ns.kubectl('exec', `${release}-0`, '--', 'ledgerline', ...words);
+  await assert.rejects(inPod('resume'), /is not reconciled/);
+  // paused-restore.scenario.ts reconciles. These restores lose nothing.
+  await inPod('resume', '--force');
   ledger = await ns.connect(release, tls);
   await payments.verify(ledger);
   payments.resume(ledger);

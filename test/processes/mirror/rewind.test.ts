@@ -145,7 +145,7 @@ describe('rewinding a mirror', { skip: needs('PostgreSQL') }, () => {
     const query = blockIn('docs/mirror.md#after-a-restore', 'sql');
     const listed = async () => (await db.pool.query(query)).rows.map(({ key, action }) => `${action} ${key}`);
     assert.deepEqual(await listed(), ['resubmit first', 'resubmit second', 'void declined']);
-    await site.command('resume');
+    await site.command('resume', '--force');
     await site.ledger.accounts().transfer({ key: 'first', ...LEG });
     for (const key of ['second', 'declined']) await site.ledger.resolve(key, { partition: 1 });
     await db.succeeds(site, 'run --once');

@@ -186,6 +186,7 @@ test('a write while the restored cluster stops keeps the old one fenced', async 
   await old.stop();
   await restore(next, [urlOf('old'), '--replace']);
   const restored = await start(next);
+  await commandInProcess(['reconcile', urlOf('old')], { url: next.url });
   await succeeds(['resume'], { url: next.url });
   await archived(restored, 2);
   await restored.resolve('order-1');

@@ -156,7 +156,9 @@ test('after two of three machines are lost under load, the documented steps yiel
     for (const id of next.ids()) await shell.run(restore, { values: { ...values, 'node.yaml': next.configFile(id) } });
     for (const id of next.ids()) next.startNode(id);
     await ready(next, { everyNode: true });
-    await shell.run(`env ${shellLine(Object.entries(variablesFor(next)).map((pair) => pair.join('=')))} ledgerline status --check`);
+    const check = `env ${shellLine(Object.entries(variablesFor(next)).map((pair) => pair.join('=')))} ledgerline status --check -o json`;
+    const { attention, partitions } = JSON.parse((await shell.run(check, { exit: 1 })).out);
+    assert.deepEqual([attention, partitions[0].paused], [[], true]);
     await using ledger = await Ledgerline.connect(next.url, { deadlineMs: READY_MS, reconcile: true, ...next.connectTls });
     const { lastOffset, provenOffset } = saved;
     assert.equal(await ledger.committedOffset(), lastOffset);

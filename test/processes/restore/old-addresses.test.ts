@@ -58,7 +58,7 @@ async function joined(addresses: readonly string[]): Promise<string> {
 test('a client joins the restored cluster, although the replaced one responds first', async (context) => {
   const { old, next, oldId, nextId } = await oldAndRestored(context, '--replace');
   assert.equal(await joined([addressOf(old), await delayed(context, next, 100)]), nextId);
-  await commandsOf(next).json('resume');
+  await commandsOf(next).json('resume', '--force');
   assert.equal(await joined([addressOf(old), await delayed(context, next, 100)]), nextId);
   assert.equal(await joined([await delayed(context, old, 100), addressOf(next)]), nextId);
   const silent = await delayed(context, next, 10 * READY_MS);

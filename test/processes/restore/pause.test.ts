@@ -66,7 +66,7 @@ test('commands and gateways show the pause, and every restore needs its own resu
   const cluster = await started(await restore(source));
   const { run, json } = commandsOf(cluster);
   const status = await run('status', '--check');
-  assert.deepEqual([status.code, (await run('health')).code], [0, 0]);
+  assert.deepEqual([status.code, (await run('health')).code], [1, 0]);
   assert.match(status.out, PAUSED);
   assert.match((await run('doctor')).out, PAUSED);
   assert.match((await run('submit', 'x', '--key', 'k', '--timeout', '2s')).err, PAUSED);
@@ -85,7 +85,8 @@ test('commands and gateways show the pause, and every restore needs its own resu
     assert.match(String(problem.detail), detail);
     await stop();
   }
-  assert.deepEqual(await json('resume'), { resumed: [1, 2] });
+  assert.deepEqual(Object(await json('resume', '--force')).resumed, [1, 2]);
+  assert.equal((await run('status', '--check')).code, 0);
   await cluster.kill('n1');
   await started(cluster);
   await json('submit', 'y', '--partition', '2');
@@ -112,6 +113,6 @@ test('the clients of the last release wait for a paused cluster', { skip: needs(
   const tailed = collect(scoped.tail({ from: 1, to: 1 }));
   const calls = [ledger.accounts().transfer({ ...FUND, key: 'b' }), ledger.resolve('c'), scoped.accounts().get('ann'), scoped.get(1)];
   await Promise.all(calls.map((call) => assert.rejects(call, { code: 'OVERLOADED', message: PAUSED })));
-  await commandsOf(cluster).json('resume');
+  await commandsOf(cluster).json('resume', '--force');
   assert.deepEqual([(await waiting).duplicate, (await tailed).length], [false, 1]);
 });

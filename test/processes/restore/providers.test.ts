@@ -61,7 +61,7 @@ describe('a restore across providers', { skip: needs('SeaweedFS', 'Azurite', 'a 
       assert.equal((await sourceOf(next))?.endpoint, from === 'azblob' ? stores.azblob.endpoint : source.endpoint);
 
       const restored = await startNodes(scope, next);
-      await site.succeeds(['resume'], { url: next.url });
+      await site.succeeds(['resume', '--force'], { url: next.url });
       await old.payments.checkDuplicates(restored);
       await old.payments.checkComplete(restored);
       await untilArchived(restored);

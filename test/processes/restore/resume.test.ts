@@ -153,15 +153,54 @@ test('a source that ends before that of the restore is not complete, and blocks 
   }
 });
 
+test('resume refuses without a reconciliation, for which the source of the restore suffices', LONG, async (context) => {
+  const directory = await temporaryDirectory(context);
+  // The log is compacted, and partition 2 is empty.
+  const old = await startCluster(context, { nodes: 1, partitions: 2, storage: { retention: 'snapshot' } });
+  const ledger = await connectTo(context, old);
+  await until('the log is compacted', async () => {
+    await Promise.all(Array.from({ length: 8 }, () => ledger.submit({ type: 'fill', data: 'x'.repeat(200_000), partition: 1 })));
+    await ledger.snapshots({ partition: 1 }).take();
+    return ledger.get(1, { partition: 1 }).then(
+      () => false,
+      ({ code }) => code === 'COMPACTED',
+    );
+  });
+  for (const location of [join(directory, 'backup'), pathToFileURL(join(directory, 'archive')).href]) {
+    const source = await saveBackup(old, location);
+    const { cluster } = await restorePaused(context, source, { partitions: 2 });
+    const { run } = commandsOf(cluster);
+    const { code, err } = await run('resume', '--url', cluster.url);
+    assert.deepEqual([code, await pausesOf(cluster), (await run('status', '--check')).code], [1, [true, true], 1]);
+    assert.match(err, /NOT_READY.*partition 1 is not reconciled.*partition 2 is not.*ledgerline reconcile SOURCE --apply --url /s);
+    const reconciled = await run('reconcile', source, '--apply');
+    assert.equal(reconciled.code, 9, reconciled.err);
+    assert.equal((await run('resume')).code, 0);
+    await cluster.stop();
+  }
+});
+
+test('a run for an earlier ancestor does not stand in for that of the replaced cluster', LONG, async (context) => {
+  const { directory, backup, restore } = await oldSite(context);
+  const middle = await restore();
+  await middle.run('resume', '--force');
+  const second = await saveBackup(middle.cluster, join(directory, 'second'));
+  const { cluster, run } = await restore({}, second);
+  await reconcile(cluster, backup);
+  assert.match((await run('resume')).err, /partition 1 is not reconciled/);
+  await reconcile(cluster, second);
+  assert.equal((await run('resume')).code, 0);
+});
+
 test('a run clears only the cluster of its source', LONG, async (context) => {
   const { directory, ledger, save, restore } = await oldSite(context);
   await ledger.submit(note('lost'));
   const first = await save('first');
   const middle = await restore();
   assert.equal((await reconcile(middle.cluster, first)).code, 1);
-  const resumed = await middle.run('resume');
+  const resumed = await middle.run('resume', '--force');
   assert.equal(resumed.code, 0);
-  assert.match(resumed.err, /WARNING: no reconciliation is recorded for partition 1/);
+  assert.match(resumed.err, /overrides: partition 1 is not reconciled/);
   const second = await saveBackup(middle.cluster, join(directory, 'second'));
 
   const { cluster, admin, run } = await restore({}, second);
@@ -196,6 +235,7 @@ test("the chart's first hook records `reconciled` only once the reconciliation i
   const prepare = () => run('kubernetes', 'prepare', '--config-text', config, '--replicas', '1', '--restore', value);
   const isRecorded = async () => JSON.stringify(await api.get('configmaps', 'a-bootstrap')).includes('reconciled');
 
+  assert.match((await prepare()).err, /partition 1 is not reconciled/);
   await reconcile(cluster, source, '--apply');
   const { code, err } = await prepare();
   assert.match(err, /no partition was resumed: the reconciliation of partition 1 is unfinished/);
@@ -204,7 +244,7 @@ test("the chart's first hook records `reconciled` only once the reconciliation i
   assert.deepEqual([(await prepare()).code, await isRecorded()], [0, true]);
 });
 
-test('a compacted record is refused, but a compacted log without one is not', LONG, async (context) => {
+test('a compacted record is refused, as a compacted log without one is', LONG, async (context) => {
   const { backup, restore } = await oldSite(context);
   for (const isRecorded of [true, false]) {
     const { cluster, admin, run } = await restore({ storage: { retention: 'snapshot' } });
@@ -218,16 +258,19 @@ test('a compacted record is refused, but a compacted log without one is not', LO
       );
     });
     if (isRecorded) assert.match((await run('resume')).err, /NOT_READY.*record of partition 1 cannot be read/);
-    assert.equal((await run('resume', ...(isRecorded ? ['--force'] : []))).code, 0);
+    else assert.match((await run('resume')).err, /NOT_READY.*is not reconciled/);
+    assert.equal((await run('resume', '--force')).code, 0);
   }
 });
 
 test('of two restores with one archive, only its owner resumes', LONG, async (context) => {
-  const { directory, restore } = await oldSite(context);
+  const { directory, backup, restore } = await oldSite(context);
   const archive = { url: pathToFileURL(join(directory, 'archive')).href };
   const east = await restore({ archive });
+  await reconcile(east.cluster, backup);
   assert.equal((await east.run('resume')).code, 0);
   const west = await restore({ archive });
+  await reconcile(west.cluster, backup);
   assert.match((await west.run('resume')).err, /NOT_READY.*does not belong to this cluster.*resume --force/s);
   // Only new pods can have a corrected `archive.url`, so the rollout Job must get to the StatefulSet.
   const rollout = await west.run(...(await reconciledRollout(context)));
@@ -238,12 +281,13 @@ test('of two restores with one archive, only its owner resumes', LONG, async (co
 });
 
 test('resume waits for an unreachable archive, and sees a run that begins meanwhile', LONG, async (context) => {
-  const { directory, ledger, save, restore } = await oldSite(context);
+  const { directory, ledger, backup, save, restore } = await oldSite(context);
   await ledger.submit(note('lost'));
   const source = await save('later');
   const mount = join(directory, 'mount');
   await writeFile(mount, '');
   const { cluster, admin, run } = await restore({ archive: { url: pathToFileURL(join(mount, 'archive')).href } });
+  await reconcile(cluster, backup);
   assert.match((await run('resume', '--timeout', '3s')).err, /NOT_THERE_YET.*have not established.*resume --force/s);
   await admin.submit(OTHER);
   const waiting = resumeCluster({ ledger: admin, signal: context.signal, timeoutMs: READY_MS, note() {} });

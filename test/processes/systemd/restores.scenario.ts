@@ -62,7 +62,7 @@ const CHARGE = { from: 'wallets:alice', to: 'shop' };
 const PAYMENT = { path: 'transfers', body: { ...CHARGE, amount: '1' } };
 const HOLD = 'pay:hold';
 const REPLAY = new Page(`${RESTORE}#2-reconcile`).next('ssh');
-const UNFINISHED = /no partition was resumed: the reconciliation of partition 1 is unfinished.*ledgerline resume --force/s;
+const UNRECONCILED = /no partition was resumed: partition 1 is not reconciled.*ledgerline resume --force/s;
 const released = (await releasedDeploy(LAST_RELEASE)) as Deploy;
 /** The payment that only the two lost disks had. */
 let lastKey = '';
@@ -101,7 +101,7 @@ async function resubmit(key: string, { path, body }: { path: string; body: objec
   }
 }
 
-step(`a site of ${LAST_VERSION} is restored with the values of that release, and does not pause`, async () => {
+step(`a site of ${LAST_VERSION} is restored with the values of that release, and pauses`, async () => {
   await removeSite();
   await installPackage(LAST_VERSION);
   edit({ ...yamlIn(INSTALL), ...feeds, archive: archiveAt('first') });
@@ -114,7 +114,10 @@ step(`a site of ${LAST_VERSION} is restored with the values of that release, and
   const restore = { from: 's3://ledgerline/first', fenced: true };
   await installPackage(VERSION);
   edit({ archive: archiveAt('production'), restore });
-  assert.match(await apply('restore.sh'), /This restore does not pause/);
+  assert.match(await apply('restore.sh'), /The cluster stays paused/);
+  await shell.repeat('. site/operator.env; ledgerline status');
+  await shell.run(`ssh n1 sudo sh n1/reconcile.sh ${restore.from}`, { exit: 9 });
+  await shell.run('. site/operator.env; ledgerline resume');
   await checkPaidOnce();
   edit({ restore: { ...restore, reconciled: true }, publishers: { events: publisher } });
   await underPayments(apply);
@@ -141,11 +144,10 @@ step('a drill runs beside the live site, and refuses its directory and machines'
     assert.match((await shell.run('scp -r drill/ops n1:; ssh n1 sudo sh ops/restore.sh', { exit: 1 })).err, /belongs to production/);
     await shell.run(page.next('scp'), { values });
     assert.match((await shell.repeat(page.next('. drill/operator.env'))).out, /wallets:alice/);
-    const resumed = await shell.run(
-      `sed -i 's/^  drill: true/&\\n  reconciled: true/' drill.yaml; ${init}; scp -r drill/ops ops:; ssh ops sudo sh ops/install.sh`,
-    );
-    // The scripts of 0.7.0 may resume without any reconciliation.
-    assert.match(resumed.out + resumed.err, /no reconciliation is recorded/);
+    const resume = `sed -i 's/^  drill: true/&\\n  reconciled: true/' drill.yaml; ${init}; scp -r drill/ops ops:; ssh ops sudo sh ops/install.sh`;
+    assert.match((await shell.run(resume, { exit: 1 })).err, /is not reconciled/);
+    // The source keeps growing under the payments.
+    await shell.run('. drill/operator.env; ledgerline resume --force; ssh ops sudo sh ops/install.sh');
     await shell.run('. drill/operator.env; ledgerline transfer --key drill --from bank --to shop --amount 1.00');
     await shell.run('ssh ops "test ! -e /etc/ledgerline-feed && ! sudo grep ancestors /var/lib/ledgerline-bootstrap/record.json"');
     for (const command of ['ssh', 'ssh']) await shell.run(page.next(command), { values });
@@ -217,8 +219,8 @@ step('an early `reconciled` fails as `resume` does, and leaves the pause and its
   });
   await checkReleasedInit('site');
   await shell.run(INIT);
-  assert.match((await shell.run('scp -r site/n1 n1:; ssh n1 sudo sh n1/install.sh', { exit: 1 })).err, UNFINISHED);
-  assert.match((await shell.run('. site/operator.env; ledgerline resume', { exit: 1 })).err, UNFINISHED);
+  assert.match((await shell.run('scp -r site/n1 n1:; ssh n1 sudo sh n1/install.sh', { exit: 1 })).err, UNRECONCILED);
+  assert.match((await shell.run('. site/operator.env; ledgerline resume', { exit: 1 })).err, UNRECONCILED);
   await using ledger = await connectOperator();
   assert.ok((await ledger.status()).partitions.every(({ paused }) => paused));
   await shell.run('ssh n1 systemctl is-active ledgerline-reconcile');

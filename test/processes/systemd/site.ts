@@ -193,6 +193,8 @@ step('the cluster is restored after a lost majority', async () => {
   page.end();
   await shell.run('ssh n1 systemctl is-active ledgerline-gateway ledgerline-feed@orders', { exit: 3 });
   await shell.run('ssh n1 cp -r n1 stale');
+  // One directory of three cannot prove that nothing else is missing.
+  await shell.run(new Page(`${RESTORE}#2-reconcile`).next('ssh'), { exit: 9 });
   edit({ restore: { ...keys.restore, reconciled: true } });
   await apply();
   await checkPaidOnce();
@@ -217,5 +219,8 @@ step('after the loss of all disks, only a restore of the latest archive starts a
   const restore = { from: archive.url, fenced: true };
   edit({ hosts: HOSTS, removed: [], archive: { ...archive, url: 's3://ledgerline/production-3' }, restore });
   await apply('restore.sh');
+  await shell.repeat('. site/operator.env; ledgerline status');
+  await shell.run(`ssh n1 sudo sh n1/reconcile.sh ${archive.url}`, { exit: 9 });
+  await shell.run('. site/operator.env; ledgerline resume');
   await checkPaidOnce();
 });

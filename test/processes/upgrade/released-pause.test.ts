@@ -49,7 +49,7 @@ for (const commit of releasesFrom('6b5cdc4')) {
     assert.deepEqual([(await pay('kept')).offset, (await pay('resubmitted')).offset], [FORK, FORK + 1]);
     await checkCursors(ledger);
     await admin.accounts().capture({ key: 'capture', hold: 'hold' });
-    assert.equal((await commandInProcess(['resume'], { url: cluster.url })).code, 0);
+    assert.equal((await commandInProcess(['resume', '--force'], { url: cluster.url })).code, 0);
     assert.equal((await ledger.accounts().transfer({ ...PAYMENT, key: 'early' })).balances?.shop, 4n * PAYMENT.amount);
   };
 

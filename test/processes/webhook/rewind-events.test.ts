@@ -74,7 +74,7 @@ describe('the event log.rewound', { skip: needs('PostgreSQL'), concurrency: 2 },
     assert.deepEqual(eventsOf(ahead.receiver), []);
     await delivers(ahead, FLAGS, ['restored 2', 2]);
 
-    assert.equal((await site.run('resume')).code, 0);
+    assert.equal((await site.run('resume', '--force')).code, 0);
     await pay('new', 'newer');
     // The resume is a void at offset 3.
     await delivers(steady, FLAGS, ['restored 2', 4, 5]);

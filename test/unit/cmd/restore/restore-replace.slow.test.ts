@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { existsSync } from 'node:fs';
-import { cp, mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { cp, mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { fileURLToPath, pathToFileURL } from 'node:url';
@@ -102,21 +102,21 @@ test('every node is restored paused and waits for the fence, in parallel or late
     assert.match(await readFile(path(node, 'restored-from'), 'utf8'), /^ledgerline restored-from 2/);
   }
   assert.equal(await markIn(from), urlOf('next'));
-  assert.equal(existsSync(path('next')), false);
+  assert.deepEqual(await readdir(path('next')), []);
   const { out, err } = await restore([from, '--replace']);
   assert.match(err + out, /is fenced.*ledgerline reconcile.*ledgerline resume.*Restart the services/s);
 });
 
-test('a drill neither fences nor pauses, before or after a real restore', async (scope) => {
+test('a drill pauses, but does not fence, before or after a real restore', async (scope) => {
   const { restore, replace, from, urlOf } = await siteOf(scope);
   const archive = { url: urlOf('drill') };
   assert.match((await restore([from, '--discard', from], { archive })).err, /--discard needs --replace/);
   const { out, waitedMs } = await restore([from], { archive });
-  assert.match(out, /not fenced, and the new one is not paused/);
+  assert.match(out, /not fenced.*starts paused/s);
   assert.deepEqual([waitedMs, await markIn(from)], [0, undefined]);
   await replace([from], { id: 'n2' });
   const { fenced, paused } = JSON.parse((await restore([from, '-o', 'json'], { id: 'n3', archive })).out);
-  assert.deepEqual([fenced, paused, await markIn(from)], [false, false, urlOf('next')]);
+  assert.deepEqual([fenced, paused, await markIn(from)], [false, true, urlOf('next')]);
 });
 
 test('an unusable source or target marks nothing', async (scope) => {

@@ -62,7 +62,7 @@ async function worldOf(context: TestContext) {
 }
 
 async function resume(ledger: Ledgerline): Promise<number[]> {
-  return (await resumeCluster({ ledger, signal: new AbortController().signal, timeoutMs: 10_000, note() {} })).resumed;
+  return (await resumeCluster({ ledger, signal: new AbortController().signal, timeoutMs: 10_000, note() {} }, { force: true })).resumed;
 }
 
 test('every write and scoped read names the pause, and is retried until it ends', async (context) => {
