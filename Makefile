@@ -205,7 +205,7 @@ soak: build
 replacement-test: build
 	@LEDGERLINE_REPLACEMENT_SECONDS=$(or $(SECONDS),600) LEDGERLINE_REPLACEMENT_SEED=$(SEED) $(NODE) --test build/test/processes/cluster/rolling-replacement.test.js
 
-## Upgrade from the last release with formats 1 and 5, and roll back, under load and kill -9: SECONDS=300 SEED=1
+## Upgrade the last release from formats 1 and 5 and roll back, under load: SECONDS=300 SEED=1
 upgrade-test: build
 	@LEDGERLINE_UPGRADE_SECONDS=$(or $(SECONDS),300) LEDGERLINE_UPGRADE_SEED=$(SEED) $(NODE) --test --test-concurrency=1 build/test/processes/upgrade/upgrade*.test.js
 
@@ -331,7 +331,7 @@ bench-reconcile: build
 	@$(NODE) build/test/bench/reconcile.js $(if $(TRANSACTIONS),--transactions $(TRANSACTIONS))
 
 ## An old ledger on a slow disk under overload, beside the last release. NODES=3
-## ONLY=steady,resend,overload,bulk,readers BUILDS=released,current,old-client (the SDK of the last release)
+## ONLY=steady,resend,overload,bulk,readers BUILDS=released,current,old-client (the released SDK)
 ## READERS=1 adds heavy readers to every scenario. SHORT=1 is a smoke test
 bench-overload: build
 	@$(NODE) build/test/bench/overload/main.js $(if $(SHORT),--short) $(if $(READERS),--readers) $(if $(ONLY),--only $(ONLY)) $(if $(BUILDS),--builds $(BUILDS)) $(if $(NODES),--nodes $(NODES))
@@ -348,7 +348,7 @@ bench-mirror: build
 ## A large ledger against one of a million transfers: TRANSFERS=100000000 NODES=1 RETENTION=1GiB
 ## DIR=PATH keeps the large ledger. STEP=fill only fills it, resumably. STEP=measure only measures
 ## ONLY=size omits the part on tags and value dates, and ONLY=books the rest. SHORT=1 is a smoke test
-## ONLY=age compares a large key index with that of the last release, on 10 GB of disk. RECORDS=N sets its size
+## ONLY=age compares a large key index with the last release, on 10 GB of disk. RECORDS=N: its size
 ## PART=node,vote,follower,block,resume selects its parts
 ## BUILDS=released,current selects the builds, except for the part node
 ## ONLY=sustained AGAINST=COMMIT compares the CPU time of 48 million transfers in nonstop batches

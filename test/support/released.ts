@@ -1,5 +1,5 @@
 // Names the releases, and builds the last one from the repository's history, for the tests of upgrades. The build uses
-// the installed packages, so it needs no network, and it is cached under build/. Earlier releases exist only as fixtures.
+// the installed packages, so it needs no network, and it is cached under build/. Earlier releases have only fixtures.
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';

@@ -1,4 +1,4 @@
-// The requests that a release sends to the cluster of its fixture. Add one for each new kind of write, and for each form
+// The requests that a release sends to the cluster of its fixture. Add one for each new kind of write, and each form
 // that the next release will refuse. The fixture stores them, so a change here does not affect earlier releases.
 import type { Request } from './stored-requests.ts';
 

@@ -1,9 +1,8 @@
 // `node build/test/support/write-release-fixture.js` writes test/fixtures/release-COMMIT with the last release: a data
-// directory, a backup, an archive with packs and stored balances, the messages of the client, and the databases of a
-// mirror and of webhooks, which stop halfway through the log. It adds a scoped view and consumer, a bootstrap record,
-// an archive with an accepted loss, a site with its bundle, the marks of a restore, two nodes during a key transfer, a
-// publisher's records, a paused cluster, a reconciliation, a preserved log, and three killed nodes with their requests.
-// It needs PostgreSQL, NATS and LEDGERLINE_NEWER_NODE.
+// directory, a backup, an archive with packs, the messages of the client, and the databases of feeds, which stop
+// halfway through the log. It adds a scoped view and consumer, a bootstrap record, an archive with an accepted loss, a
+// site with its bundle, the marks of a restore, and the parts that the other fixture-*.ts files describe. It needs
+// PostgreSQL, NATS and LEDGERLINE_NEWER_NODE.
 import assert from 'node:assert/strict';
 import { appendFile, mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import http2 from 'node:http2';

@@ -1,4 +1,4 @@
-// `make bench-overload`: runs each scenario on this build and on the last release, and prints the results beside their goals.
+// `make bench-overload`: runs each scenario on this build and on the last release, and prints results and goals.
 // Every scenario has a new cluster, so that it inherits neither the backlog nor the keys of another.
 import assert from 'node:assert/strict';
 import { parseArgs } from 'node:util';

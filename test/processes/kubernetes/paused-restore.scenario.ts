@@ -56,7 +56,7 @@ async function order(service: string, key: string): Promise<{ duplicate: boolean
   return JSON.parse(await run('curl', [...flags, ...request, `https://${service}.${ns.name}.svc:7400/v1/transfers`]));
 }
 
-/** Checks the values against the schema and the templates of the last release, also as they are after the reconciliation. */
+/** Checks the values against the chart of the last release, also as they are after the reconciliation. */
 async function checkReleasedValues(settings: object): Promise<void> {
   await ns.writeValues(settings, 'released.yaml');
   const template = `helm template ledger2 '${released}/deploy/chart' -f released.yaml`;

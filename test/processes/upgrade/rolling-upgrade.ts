@@ -1,4 +1,4 @@
-// A rolling upgrade and rollback from the last release, under load from old and new clients and kill -9. No acknowledged
+// A rolling upgrade and rollback from the last release, under load from both clients and kill -9. No acknowledged
 // transaction is lost or duplicated, and all nodes agree on order, state, snapshots and digests. The cluster is then
 // upgraded again and finalized. `make upgrade-test` runs more rounds, and also replaces nodes.
 
@@ -154,7 +154,7 @@ const GRANT = { key: 'grant', name: 'support', keyPrefix: 'support:', reverseKey
 /** The load generators use partitions 1 and 2, and check every offset in them. */
 const ACCOUNTS_PARTITION = 3;
 
-/** After a rollback, upgrades again and finalizes. The release has the newest format, so a node can still return to it. */
+/** After a rollback, upgrades again and finalizes. The release has the newest format, so a node can return to it. */
 async function upgradeForGood(world: World, ledger: Ledgerline): Promise<void> {
   const { cluster, programs, released, variant, finalize } = world;
   const accounts = ledger.accounts({ partition: ACCOUNTS_PARTITION });
