@@ -4,7 +4,7 @@
 import { Ledgerline } from '@ledgerline/client';
 
 const url = process.env.LEDGERLINE_URL ?? 'ledgerline://127.0.0.1:7401,127.0.0.1:7402';
-await using ledger = await Ledgerline.connect(url, { strict: 3 });
+await using ledger = await Ledgerline.connect(url);
 const balances = new Map<string, bigint>();
 let applied: string | undefined;
 

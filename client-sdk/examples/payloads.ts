@@ -6,7 +6,7 @@ const types = {
   'transfer.v1': z.object({ from: z.string(), to: z.string(), amount: z.bigint().positive() }),
 };
 const url = process.env.LEDGERLINE_URL ?? 'ledgerline://127.0.0.1:7401,127.0.0.1:7402';
-const ledger = await Ledgerline.connect(url, { types, strict: 3 });
+const ledger = await Ledgerline.connect(url, { types });
 
 await ledger.submit({
   type: 'transfer.v1',

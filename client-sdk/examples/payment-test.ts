@@ -21,7 +21,7 @@ async function pay(accounts: Accounts, invoice: string, cents: bigint): Promise<
 }
 
 test('two concurrent payments do not spend the same money', async () => {
-  await using testing = await memoryLedger({ strict: 3 });
+  await using testing = await memoryLedger();
   const accounts = testing.ledger.accounts();
   await accounts.open(ACCOUNTS);
   const concurrent = testing.beforeNextCommit(async () => assert.equal(await pay(accounts, 'invoice-2', 80n), 'paid'));
@@ -30,7 +30,7 @@ test('two concurrent payments do not spend the same money', async () => {
 });
 
 test('a payment whose response was lost is paid once', async () => {
-  await using testing = await memoryLedger({ strict: 3 });
+  await using testing = await memoryLedger();
   const accounts = testing.ledger.accounts();
   await accounts.open(ACCOUNTS);
   testing.dropNextResponse();

@@ -2,7 +2,7 @@
 import { Ledgerline } from '@ledgerline/client';
 
 const url = process.env.LEDGERLINE_URL ?? 'ledgerline://127.0.0.1:7401,127.0.0.1:7402';
-const ledger = await Ledgerline.connect(url, { strict: 3 });
+const ledger = await Ledgerline.connect(url);
 const accounts = ledger.accounts();
 await accounts.open([
   { id: 'bank', asset: 'EUR/2', min: null }, // no lower limit: money enters the ledger here

@@ -2,7 +2,7 @@
 import { Ledgerline } from '@ledgerline/client';
 
 const url = process.env.LEDGERLINE_URL ?? 'ledgerline://127.0.0.1:7401,127.0.0.1:7402';
-const ledger = await Ledgerline.connect(url, { strict: 3 });
+const ledger = await Ledgerline.connect(url);
 
 function book(key: string, request: { from: number; to: number }) {
   return ledger.transact({ type: 'room-booking.v1', key, request }, async (decision): Promise<string> => {

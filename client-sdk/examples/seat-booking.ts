@@ -2,7 +2,7 @@
 import { Ledgerline } from '@ledgerline/client';
 
 const url = process.env.LEDGERLINE_URL ?? 'ledgerline://127.0.0.1:7401,127.0.0.1:7402';
-const ledger = await Ledgerline.connect(url, { strict: 3 });
+const ledger = await Ledgerline.connect(url);
 const key = process.argv[2] ?? 'booking-1';
 
 const { value } = await ledger.transact({ type: 'booking.v1', key }, async (decision): Promise<string> => {

@@ -3,7 +3,7 @@
 import { Ledgerline, LedgerlineError, type TransactionInput } from '@ledgerline/client';
 
 const url = process.env.LEDGERLINE_URL ?? 'ledgerline://127.0.0.1:7401,127.0.0.1:7402';
-await using ledger = await Ledgerline.connect(url, { strict: 3 });
+await using ledger = await Ledgerline.connect(url);
 
 async function pay(payment: TransactionInput): Promise<string> {
   try {

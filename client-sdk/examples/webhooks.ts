@@ -5,7 +5,7 @@ import { memoryStore } from '@ledgerline/client/memory';
 
 const url = process.env.WEBHOOK_URL ?? 'http://127.0.0.1:8080/transfers';
 const clusterUrl = process.env.LEDGERLINE_URL ?? 'ledgerline://127.0.0.1:7401,127.0.0.1:7402';
-const ledger = await Ledgerline.connect(clusterUrl, { strict: 3 });
+const ledger = await Ledgerline.connect(clusterUrl);
 
 const consumer = ledger.consume({
   name: 'webhooks',

@@ -1,4 +1,5 @@
 // Validates the options of `Ledgerline.connect()`, and makes the first contact with the cluster.
+
 import type { ConnectOptions } from './api/api-connect.ts';
 import type { PayloadTypes } from './api/api-payload.ts';
 import { invalid } from './api/errors.ts';
@@ -10,7 +11,9 @@ import { withDrill, withReconcile } from './cluster/restore-metadata.ts';
 import { TlsIdentity } from './cluster/tls.ts';
 import { parseTarget } from './cluster/url.ts';
 import { checkOptionalText, checkOptions, checkTracer } from './input/arguments.ts';
-import { Guards } from './input/guards.ts';
+import { reportRetiredOptions } from './input/retired-options.ts';
+import { REPEATS_KEYS } from './input/suspicious-keys.ts';
+import { checkOptionNames } from './input/unknown-options.ts';
 import { Payloads } from './payload/payloads.ts';
 
 const DEFAULT_DEADLINE_MS = 10_000;
@@ -18,10 +21,9 @@ const NAME_BYTES_MAX = 64;
 
 /** Returns the shared state of a connected client. */
 export async function connect(url: string, options: ConnectOptions<PayloadTypes>): Promise<ClientContext> {
-  const guards = new Guards(checkOptions(options));
-  guards.checkOptions('connect', options);
-  guards.checkOptions('tls', options.tls);
-  guards.checkOptions('onBehalfOf', options.onBehalfOf);
+  reportRetiredOptions(checkOptionNames('connect', checkOptions(options)));
+  checkOptionNames('tls', options.tls);
+  checkOptionNames('onBehalfOf', options.onBehalfOf);
   const name = checkOptionalText(options.name, 'name') ?? 'ledgerline-client';
   if (Buffer.byteLength(name) > NAME_BYTES_MAX) throw invalid(`the name has more than ${NAME_BYTES_MAX} bytes`);
   const payloads = new Payloads(options.types ?? {});
@@ -35,7 +37,9 @@ export async function connect(url: string, options: ConnectOptions<PayloadTypes>
   const { deadlineMs, signal } = options;
   const tls = options.tls === undefined ? undefined : await TlsIdentity.open(options.tls);
   const cluster = new Cluster(addresses, name, tls, { onlyGivenAddresses, clientOptions, isForScoped, forName });
-  const context = clientContext(cluster, { payloads, guards, defaultDeadlineMs, tracer, isReconciling: options.reconcile });
+  const isReconciling = options.reconcile;
+  const repeatsKeys = isReconciling === true || REPEATS_KEYS in options;
+  const context = clientContext(cluster, { payloads, defaultDeadlineMs, tracer, isReconciling, repeatsKeys });
   try {
     await withScope(context, { deadlineMs, signal, partition: 0 }, (scope) => firstContact(cluster, scope));
   } catch (cause) {

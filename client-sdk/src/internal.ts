@@ -7,6 +7,7 @@ export { RAW_ACCOUNTS } from './accounts/account-reader.ts';
 export { findPartition, hasAccounts } from './accounts/default-partition.ts';
 export { wasRestoredPaused } from './admin/pause-status.ts';
 export { replayBatch } from './admin/replay.ts';
+export type { RetiredOptions } from './api/api-connect.ts';
 export { EARLIER_ATTEMPT, isPauseError, keyReusedHint, NEW_ATTEMPT } from './api/errors.ts';
 export { sleep } from './cluster/backoff.ts';
 export { CHANNEL_OPTIONS, NodeConnection, TransportError } from './cluster/connection.ts';
@@ -54,10 +55,12 @@ export {
   positionInCluster,
   STATEMENT_OFFSET,
 } from './input/cursor.ts';
-export { ABSENT_PART_HINT, Guards, ON_WARNING, type WarningListener } from './input/guards.ts';
 export { namesOf, OPTION_NAMES, type OptionNames } from './input/option-names.ts';
 export { type Refusal, refusalOf, refusedKey, refusedWrite, refusedWriteHint } from './input/refused-write.ts';
 export { REPLACED_KEYS_MAX } from './input/replaced-keys.ts';
+export { reportRetiredOptions } from './input/retired-options.ts';
+export { isSuspiciousKey, maybeKeyRefusal, REPEATS_KEYS } from './input/suspicious-keys.ts';
+export { checkNames } from './input/unknown-options.ts';
 export { ancestryOf, checkOffsetInLineage, divergedAt, lineageFor } from './read/ancestry.ts';
 export { committedTransaction, transactionId } from './read/committed-transaction.ts';
 export { checkFork, isSameEntry, isScopedMark } from './read/history-mark.ts';

@@ -46,10 +46,10 @@ import { GracefulClose } from './derive/graceful-close.ts';
 import { LedgerView } from './derive/view/view.ts';
 import { viewPlanOf } from './derive/view/view-plan.ts';
 import { checkOptionalText, checkOptions, checkTransactionRecord, NO_OPTIONS } from './input/arguments.ts';
-import { checkNoAsOf } from './input/as-of.ts';
 import type { CallName } from './input/option-names.ts';
 import { partitionOf } from './input/route.ts';
 import { checkOffset, checkPartition } from './input/transaction-input.ts';
+import { checkFieldNames, checkOptionNames } from './input/unknown-options.ts';
 import { ANCESTRY } from './read/ancestry.ts';
 import { clusterTime, endOfLog } from './read/end-of-log.ts';
 import { KeyCalls } from './read/key-calls.ts';
@@ -235,11 +235,11 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
   #planOf(options: TransactOptions, decide: unknown): TransactPlan {
     try {
       this.#checkAcceptsWrites();
-      const plan = planOf(options, this.#context);
+      const plan = planOf(options, this.#context, this.#submits);
       if (typeof decide !== 'function') throw invalid('transact: the second argument must be the transaction function');
       return plan;
     } catch (error) {
-      throw this.#submits.unsent(error, options, RETRY);
+      throw this.#submits.unsent(error, options, { unknownHint: RETRY });
     }
   }
 
@@ -253,7 +253,7 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
   view<Db>(options: ViewOptions<Db>): View<Db>;
   view<Db>(options: object): View<Db> {
     this.#checkOpen();
-    this.#context.guards.checkOptions('view', options);
+    checkOptionNames('view', options);
     const plan = viewPlanOf(options as ViewOptions<Db>, this.partitions);
     const view = new LedgerView(plan, this, this.#context);
     this.#gracefulClose.add(LedgerView.workerOf(view));
@@ -271,15 +271,15 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
   transfers<Extra extends object>(options: TransfersOptions<Extra>): Transfers<Extra>;
   transfers(options: TransfersOptions): Transfers {
     this.#checkOpen();
-    const { defaultDeadlineMs: deadlineMs, isReconciling, guards } = this.#context;
-    return new LedgerTransfers(this, options, { deadlineMs, isReconciling }, guards);
+    const { defaultDeadlineMs: deadlineMs, isReconciling } = this.#context;
+    return new LedgerTransfers(this, options, { deadlineMs, isReconciling });
   }
 
   /** Starts building a transaction from deltas and account operations. Nothing is sent before `commit()`. */
   begin(options: BeginOptions): OpenTransaction {
     try {
       this.#checkOpen();
-      this.#context.guards.checkFields('begin', checkTransactionRecord(options));
+      checkFieldNames('begin', checkTransactionRecord(options));
       return new OpenTransaction(options, {
         submit: (input, callOptions) => this.submit(input, callOptions),
         unsent: (error, input) => this.#submits.unsent(error, input),
@@ -322,8 +322,8 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
    */
   async changeMembers(change: MembersChange, options: CallOptions = {}): Promise<MembersChanged> {
     this.#checkOpen();
-    this.#context.guards.checkOptions('the change', change);
-    if (change?.kind === 'replace') this.#context.guards.checkOptions('the new node', change.by);
+    checkOptionNames('the change', change);
+    if (change?.kind === 'replace') checkOptionNames('the new node', change.by);
     return changeMembers(this.#context, change, this.#checkOptions('changeMembers', options));
   }
 
@@ -377,7 +377,7 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
   tail<_Type extends keyof Types & string>(options?: TailOptions): Tail;
   tail(options: TailOptions = {}): Tail {
     this.#checkOpen();
-    return openTail(this.#context, this.#context.guards.checkOptions('tail', options), {
+    return openTail(this.#context, checkOptionNames('tail', options), {
       committedOffset: (partition, signal) => this.committedOffset({ partition, signal }),
       offsetAt: (time, readOptions) => this.offsetAt(time, readOptions),
       rights: (partition, signal) => presentRights(this, { partition, signal }),
@@ -418,7 +418,6 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
    * the call. With `node`, returns the offset that the given node has applied.
    */
   async committedOffset(options: ReadOptions = {}): Promise<number> {
-    checkNoAsOf(options, 'use `offsetAt` for the offset of a time');
     this.#checkOptions('committedOffset', options);
     return this.#call(options, (scope) => endOfLog(this.#context.cluster, scope, options.node));
   }
@@ -430,7 +429,6 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
    */
   async offsetAt(time: Date | number, options: ReadOptions = {}): Promise<number> {
     const wanted = checkTime(time, 'time');
-    this.#context.guards.checkTime('time', wanted);
     this.#checkOptions('offsetAt', options);
     return this.#call(options, async (scope) => {
       const { node } = options;
@@ -489,7 +487,7 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
    * once, and a handler that outlasts the deadline keeps its lease.
    */
   async close(options: { readonly finish?: boolean | undefined } = {}): Promise<void> {
-    this.#context.guards.checkOptions('close', options);
+    checkOptionNames('close', options);
     this.#closing.abort();
     if (options?.finish === true) {
       const closed = this.#gracefulClose.finish(this.#submits.idle(), this.#context.defaultDeadlineMs).then(() => this.close());
@@ -519,7 +517,7 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
   }
 
   #checkOptions<T extends object>(call: CallName, options: T): T {
-    return this.#context.guards.checkOptions(call, checkOptions(options));
+    return checkOptionNames(call, checkOptions(options));
   }
 
   #call<T>(options: PartitionOptions, call: (scope: CallScope) => Promise<T>): Promise<T> {

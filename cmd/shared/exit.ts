@@ -144,7 +144,7 @@ const COMMANDS: readonly (readonly [string | RegExp, string])[] = [
   [/`amounts` with what each posted leg returns/g, '`--leg N=AMOUNT` for the amounts that the legs return'],
   ['`transaction`', '`ledgerline accounts transaction KEY`'],
   ['a later limit', 'a later --commit-before'],
-  ['so call `resolve(error.key)`', 'so run `ledgerline resolve KEY`'],
+  ['call `resolve(error.key)`', 'run `ledgerline resolve KEY`'],
   ['omit `effectiveAt`', 'omit `--effective-at`'],
   ['`replaces`', '`--replaces`'],
   ['`paidKey`', 'the key of that attempt'],
@@ -153,11 +153,11 @@ const COMMANDS: readonly (readonly [string | RegExp, string])[] = [
 ];
 
 /** The SDK's hint, with calls replaced by commands. */
-function hintOf({ code, offset, key, hint, declined, syscall }: CodedError): string {
+function hintOf({ code, offset, key, hint, declined, duplicate, syscall }: CodedError): string {
   // A recursive mkdir of Node.js reports ENOENT on a read-only file system.
   if (code === 'EROFS' || (code === 'ENOENT' && syscall === 'mkdir')) return hint ?? 'name a path on a writable volume';
-  // If the key belongs to a declined transaction, there is no payment to compare with.
-  if (code !== 'KEY_REUSED' || offset === undefined || declined !== undefined)
+  // If the key belongs to a declined transaction, there is no payment to compare with. A duplicate needs no comparison.
+  if (code !== 'KEY_REUSED' || offset === undefined || declined !== undefined || duplicate)
     return COMMANDS.reduce((text, [call, typed]) => text.replaceAll(call, typed), hint ?? '');
   const partition = key?.partition ?? 1;
   const scoped = hint?.includes('scoped') ? `, or as a scoped caller \`ledgerline accounts transaction KEY --partition ${partition}\`` : '';

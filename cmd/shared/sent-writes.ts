@@ -54,6 +54,8 @@ export class SentWrites {
   /** The error to report for a command that `error` has stopped. */
   failure(error: unknown): unknown {
     if (this.#nextStep === undefined || isResult(error)) return error;
+    // Its own hint has the correction, and the same care for an earlier attempt.
+    if (isRefusedUnsent(error)) return error;
     const isAbort = error instanceof Error && error.name === 'AbortError';
     const { code, message } = isAbort ? { code: 'ABORTED', message: 'the command was interrupted' } : describeError(error);
     const first = code === 'FORBIDDEN' ? 'first get the missing rights, or use a certificate that has them: ' : '';
@@ -64,6 +66,12 @@ export class SentWrites {
 /** Whether the command itself reports what became of its writes. A usage error would claim that there were none. */
 function isResult(error: unknown): boolean {
   return error instanceof CommandError && error.exit !== EXIT.usage && error.exit !== EXIT.interrupted;
+}
+
+/** Whether the SDK has refused a write without sending it, although an earlier one may have committed. */
+function isRefusedUnsent(error: unknown): boolean {
+  // As `refusalOf` does, which would load the SDK for every command.
+  return Symbol.for('ledgerline.refusal') in Object(error);
 }
 
 function keyOf(receiptOrError: unknown): KeyInput | undefined {

@@ -2,7 +2,7 @@
 // client.
 
 import { Ledgerline, LedgerlineError, type PayloadTypes } from '@ledgerline/client';
-import { namesOf } from '@ledgerline/client/internal';
+import { namesOf, type RetiredOptions, reportRetiredOptions } from '@ledgerline/client/internal';
 import type * as api from '@ledgerline/client/testing';
 import { PARTITIONS_MAX } from '../../consensus/vocabulary/limits.ts';
 import { Delays } from './delays.ts';
@@ -13,20 +13,21 @@ import { checkInteger, checkNames } from './options.ts';
 /** A longer delay would make the node appear dead. */
 const DELAY_MS_MAX = 1_000;
 const SEED_MAX = 2 ** 32 - 1;
-const OPTIONS = namesOf<api.MemoryLedgerOptions>()('types', 'strict', 'partitions', 'seed', 'delayMs', 'startTime');
+const OPTIONS = namesOf<Omit<api.MemoryLedgerOptions, keyof RetiredOptions>>()('types', 'partitions', 'seed', 'delayMs', 'startTime');
 
 export const memoryLedger: typeof api.memoryLedger = async <Types extends PayloadTypes>(
   options: api.MemoryLedgerOptions<Types> = {},
 ): Promise<api.MemoryLedger<Types>> => {
-  const { types, strict } = options;
-  checkNames('memoryLedger', options, OPTIONS, { strict });
+  const { types } = options;
+  checkNames('memoryLedger', options, OPTIONS);
+  reportRetiredOptions(options);
   const partitions = checkInteger(options.partitions ?? 1, { what: 'partitions', min: 1, max: PARTITIONS_MAX });
   const seed = checkInteger(options.seed ?? 1, { what: 'seed', min: 0, max: SEED_MAX });
   const faults = new Faults(new Delays({ seed, ...checkDelay(options.delayMs ?? [0, 0]) }));
   const clock = new TestClock(options.startTime);
   const node = await openMemoryNode({ partitions, seed, wrap: (real) => faults.wrap(real), wallClock: () => clock.now() });
   const url = `ledgerline://${node.address}`;
-  const ledger = await Ledgerline.connect(url, { name: 'testing', types, strict }).catch(async (error: unknown) => {
+  const ledger = await Ledgerline.connect(url, { name: 'testing', types }).catch(async (error: unknown) => {
     await node.close();
     throw error;
   });

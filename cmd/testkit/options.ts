@@ -1,14 +1,14 @@
 // Validates the options of the test kit.
-import { type ConnectOptions, LedgerlineError } from '@ledgerline/client';
-import { Guards, type OptionNames } from '@ledgerline/client/internal';
+import { LedgerlineError } from '@ledgerline/client';
+import { checkNames as checkSdkNames, type OptionNames } from '@ledgerline/client/internal';
 
-/** Warns of unknown options, or throws `INVALID` in strict mode. */
-export function checkNames(call: string, options: unknown, names: OptionNames, mode: Pick<ConnectOptions, 'strict'> = {}): void {
+/** Throws `INVALID` for an unknown option. */
+export function checkNames(call: string, options: unknown, names: OptionNames): void {
   try {
-    new Guards(mode).checkNames(call, options, names);
+    checkSdkNames(call, options, names);
   } catch (error) {
     // The CommonJS bundle has its own copy of the internal modules, whose error class is not the exported one.
-    throw LedgerlineError.is(error) ? new LedgerlineError(error.code, error.message) : error;
+    throw LedgerlineError.is(error) ? new LedgerlineError(error.code, error.message, { hint: error.hint }) : error;
   }
 }
 

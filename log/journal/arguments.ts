@@ -1,8 +1,8 @@
 // Validates the arguments of the journal's public calls, and fills in the default options. An invalid argument throws
-// an `AssertionError` before anything is changed. An unknown option causes a process warning, as in the SDK.
+// an `AssertionError` before anything is changed. So does an option that would be ignored.
 import { isUtf8 } from 'node:buffer';
 import { inspect, types } from 'node:util';
-import { AssertionError, assert } from '../../consensus/vocabulary/assert.ts';
+import { AssertionError } from '../../consensus/vocabulary/assert.ts';
 import { WRITE_ALIGNMENT } from '../format/write-unit.ts';
 import { transactionBytesOnDisk } from './commit-queue.ts';
 import {
@@ -18,6 +18,7 @@ import type { Applier, ApplyPolicy, JournalOptions } from './types.ts';
 
 const LIMIT_NAMES = ['segmentBytes', 'transactionBytesMax', 'memoryBytesMax', 'unappliedBytesMax', 'applyConcurrency'] as const;
 const OPTION_NAMES = ['directories', 'applyPolicy', 'applier', 'appliedOffset', 'onUnclear', ...LIMIT_NAMES];
+const LOG_OPTION_NAMES = ['key'];
 
 export type Limits = Readonly<Record<(typeof LIMIT_NAMES)[number], number>>;
 
@@ -33,7 +34,7 @@ export interface JournalSettings {
 
 export function settingsOf(options: JournalOptions): JournalSettings {
   if (!isRecord(options)) throw invalid('the options of openJournal', 'an object', options);
-  warnOfUnknownOptions('openJournal', options, OPTION_NAMES);
+  checkOptionNames('openJournal', options, OPTION_NAMES);
   const { appliedOffset } = options;
   if (appliedOffset !== undefined) checkNumber('appliedOffset', appliedOffset, 0);
   const onUnclear = options.onUnclear ?? 'refuse';
@@ -53,7 +54,7 @@ function directoriesOf({ directories: given }: JournalOptions): string[] {
 
 function applierOf(options: JournalOptions): JournalSettings['by'] {
   if (options.applyPolicy === 'none') {
-    if (Reflect.get(options, 'applier')) warn("openJournal: `applier` is never called, because `applyPolicy` is 'none'");
+    check(!Reflect.get(options, 'applier'), "openJournal: `applier` would never be called, because `applyPolicy` is 'none'");
     return undefined;
   }
   const policy = policyOf(options.applyPolicy);
@@ -69,7 +70,7 @@ function applierOf(options: JournalOptions): JournalSettings['by'] {
 function policyOf(policy: ApplyPolicy): ApplyPolicy {
   if (policy === 'every-transaction' || policy === 'segment-switch') return policy;
   if (!isRecord(policy)) throw invalid('applyPolicy', "'every-transaction', { everyTransactions: N }, 'segment-switch' or 'none'", policy);
-  warnOfUnknownOptions('applyPolicy', policy, ['everyTransactions']);
+  checkOptionNames('applyPolicy', policy, ['everyTransactions']);
   return { everyTransactions: checkNumber('applyPolicy.everyTransactions', policy.everyTransactions, 1) };
 }
 
@@ -82,10 +83,10 @@ function limitsOf(options: JournalOptions): Limits {
   const unappliedBytesMax = limit('unappliedBytesMax', Math.max(JOURNAL_UNAPPLIED_BYTES_MAX, 2 * segmentBytes));
   const concurrency = limit('applyConcurrency', JOURNAL_APPLY_CONCURRENCY);
   const segmentBytesMin = JOURNAL_HEADER_BYTES + transactionBytesOnDisk(transactionBytesMax);
-  assert(segmentBytes <= 2 ** 30, 'segmentBytes must be at most 1 GiB');
-  assert(segmentBytes >= segmentBytesMin, `segmentBytes must be at least ${segmentBytesMin}, to hold the largest transaction`);
-  assert(transactionBytesMax <= memoryBytesMax, 'memoryBytesMax must be at least transactionBytesMax');
-  assert(2 * segmentBytes <= unappliedBytesMax, 'unappliedBytesMax must be at least twice segmentBytes');
+  check(segmentBytes <= 2 ** 30, 'segmentBytes must be at most 1 GiB');
+  check(segmentBytes >= segmentBytesMin, `segmentBytes must be at least ${segmentBytesMin}, to hold the largest transaction`);
+  check(transactionBytesMax <= memoryBytesMax, 'memoryBytesMax must be at least transactionBytesMax');
+  check(2 * segmentBytes <= unappliedBytesMax, 'unappliedBytesMax must be at least twice segmentBytes');
   // One offset describes a store only if delivery is in offset order. A new store may report `undefined`.
   const applyConcurrency = 'appliedOffset' in options ? 1 : concurrency;
   return { segmentBytes, transactionBytesMax, memoryBytesMax, unappliedBytesMax, applyConcurrency };
@@ -101,6 +102,7 @@ export function checkBytes(bytes: unknown): void {
 /** Encodes the key in the options of `log`. A number or a Buffer stands for its text. */
 export function keyOf(options: { readonly key?: unknown }): Uint8Array | undefined {
   if (!isRecord(options)) throw invalid('the options of log', 'an object, such as { key }', options);
+  checkOptionNames('log', options, LOG_OPTION_NAMES);
   const { key } = options;
   if (key === undefined) return undefined;
   const isText = typeof key === 'string' ? !/\p{Surrogate}/u.test(key) : Buffer.isBuffer(key) && isUtf8(key);
@@ -108,15 +110,11 @@ export function keyOf(options: { readonly key?: unknown }): Uint8Array | undefin
   return Buffer.from(String(key));
 }
 
-/** Returns whether it emitted a warning. */
-export function warnOfUnknownOptions(call: string, options: object, names: readonly string[]): boolean {
-  const unknown = Object.keys(options).filter((name) => !names.includes(name) && Reflect.get(options, name) !== undefined);
-  if (unknown.length > 0) warn(`${call}: unknown option \`${unknown.join('`, `')}\`. The options are ${names.join(', ')}`);
-  return unknown.length > 0;
-}
-
-function warn(message: string): void {
-  process.emitWarning(message, { type: 'LedgerlineWarning', code: 'LEDGERLINE_UNKNOWN_OPTION' });
+function checkOptionNames(call: string, options: object, names: readonly string[]): void {
+  for (const name in options) {
+    if (names.includes(name) || Reflect.get(options, name) === undefined) continue;
+    throw invalidArgument(`${call}: unknown option \`${name}\`. The options are ${names.join(', ')}`);
+  }
 }
 
 function checkNumber(name: string, value: number, min: number): number {
@@ -130,5 +128,13 @@ function isRecord(value: unknown): boolean {
 
 function invalid(name: string, expected: string, found: unknown): AssertionError {
   const shown = inspect(found, { depth: 0, maxStringLength: 64, maxArrayLength: 3, breakLength: Number.POSITIVE_INFINITY });
-  return new AssertionError(`${name}: expected ${expected}, found ${shown}`);
+  return invalidArgument(`${name}: expected ${expected}, found ${shown}`);
+}
+
+function check(isValid: boolean, message: string): void {
+  if (!isValid) throw invalidArgument(message);
+}
+
+function invalidArgument(message: string): AssertionError {
+  return Object.assign(new AssertionError(message), { code: 'INVALID' });
 }

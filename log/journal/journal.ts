@@ -3,7 +3,7 @@
 // public entry point is index.ts.
 import { assert } from '../../consensus/vocabulary/assert.ts';
 import { Applying } from './applying.ts';
-import { checkBytes, type JournalSettings, keyOf, type Limits, warnOfUnknownOptions } from './arguments.ts';
+import { checkBytes, type JournalSettings, keyOf, type Limits } from './arguments.ts';
 import { CommitQueue, transactionBytesOnDisk } from './commit-queue.ts';
 import type { JournalEnvironment } from './directories.ts';
 import { asOpenError, closed, failed, JournalError, overloaded } from './errors.ts';
@@ -48,7 +48,6 @@ class OpenJournal implements Journal {
   readonly #refused = new Map<OpenTransaction, number>();
   #commitsInFlight = 0;
   #lastId = 0;
-  #hasWarned = false;
   #memoryBytes = 0;
   #failure: JournalError | undefined;
   #closing: Promise<void> | undefined;
@@ -112,7 +111,6 @@ class OpenJournal implements Journal {
     const transaction = this.#transaction(id);
     checkBytes(bytes);
     const key = keyOf(options);
-    this.#hasWarned ||= warnOfUnknownOptions('log', options, ['key']);
     const added = transaction.checkObject(bytes, key);
     const { memoryBytesMax } = this.#limits;
     if (this.#memoryBytes + added > memoryBytesMax) {

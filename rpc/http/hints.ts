@@ -2,7 +2,6 @@
 // from the code and the fields of the error. The SDK's own hint is used where it names nothing of the SDK.
 import type { AccountDeclineReason, ErrorCode, KeyInput, LedgerlineError } from '@ledgerline/client';
 import {
-  ABSENT_PART_HINT,
   COMPACTED_ATTEMPT_HINT,
   EARLIER_ATTEMPT,
   isInvalidRefund,
@@ -175,7 +174,6 @@ export function httpHint(error: LedgerlineError, { isWrite, partition = 1, hints
   const own = hints?.[error.code];
   const where = error.key?.partition ?? partition;
   const isScoped = caller?.role === 'scoped';
-  if (error.hint === ABSENT_PART_HINT) return error.hint.replace('`resolve` it', `call ${resolveRoute(where, isScoped)}`);
   const general = gatewayRoleHint(error, caller) ?? (isScoped ? scopedHint(error, where) : undefined) ?? generalHint(error, where);
   const hint = (typeof own === 'function' ? own(error) : own) ?? general ?? error.hint.replace(EARLIER_ATTEMPT, '');
   return isWrite && !KEY_CODES.includes(error.code) ? `${hint}. ${earlierAttemptHint(where, isScoped)}` : hint;

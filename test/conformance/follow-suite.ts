@@ -456,7 +456,7 @@ function optionTests(on: On): void {
     await using world = await setUp(ledger, url, 'select');
     const { scoped, bank, shop, rival, pay, read } = world;
     const types = { 'select.v1': z.object({ id: z.number() }) };
-    await using typed = await Ledgerline.connect(url, { types, strict: true });
+    await using typed = await Ledgerline.connect(url, { types });
     const invalid = await pay(shop, { type: 'select.v1', data: 'not JSON' });
     const other = await pay(rival);
     const own = await scoped

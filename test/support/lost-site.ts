@@ -1,8 +1,10 @@
 // For tests of `ledgerline reconcile`: a single node with accounts, which a test loses and restores, and its requests.
+
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import type { Accounts, SubmitReceipt } from '@ledgerline/client';
 import type { DevClusterOptions } from '../../cmd/testkit/dev-cluster.ts';
+import { generatedKey } from './generated-key.ts';
 import { commandsOf, startCluster, temporaryDirectory, until } from './processes.ts';
 import { connectTo, type Report, reconcile, restorePaused, saveBackup } from './reconciliation.ts';
 
@@ -45,8 +47,11 @@ export async function startSite(context: TestContext, { restored, ...options }: 
     replay: (...args: string[]) => reconcile(site.cluster, ...args, '--apply'),
     balanceOf: async (id: string) => (await site.accounts.get(id))?.balance,
     /** Its key is generated. */
-    tip: (to: string, amount: bigint, effectiveAt?: Date) =>
-      site.ledger.begin({ type: 'tip', effectiveAt }).transfer({ from: 'bank', to, amount }).commit(),
+    tip: async (to: string, amount: bigint, effectiveAt?: Date) =>
+      site.ledger
+        .begin({ type: 'tip', key: await generatedKey(site.ledger), effectiveAt })
+        .transfer({ from: 'bank', to, amount })
+        .commit(),
     run: (...args: string[]) => commandsOf(site.cluster).run(...args),
   };
   await site.save();

@@ -80,10 +80,11 @@ async function write(request: IncomingMessage): Promise<Reply> {
 function replyTo(request: IncomingMessage, error: unknown): Reply {
   if (error instanceof z.ZodError) return { status: 400, body: z.prettifyError(error) };
   if (error instanceof SyntaxError) return { status: 400, body: error.message };
+  // A retry would be refused again. The hint warns if an earlier attempt may have paid, or has.
+  if (LedgerlineError.is(error) && (error.code === 'INVALID' || (error.code === 'KEY_REUSED' && error.duplicate)))
+    return { status: error.code === 'INVALID' ? 400 : 422, body: `${error.message}; ${error.hint}` };
   if (LedgerlineError.is(error) && error.outcome === 'none') {
     if (error.code === 'DECLINED') return { status: 409, body: error.reason };
-    // The hint warns if a lower strict level may have paid the key.
-    if (error.code === 'INVALID') return { status: 400, body: `${error.message}; ${error.hint}` };
     if (error.code === 'TOO_LARGE') return { status: 409, body: 'too many partial refunds: refund the rest at once' };
     if (error.code === 'KEY_REUSED') return { status: 422, body: 'this Idempotency-Key was used for a different request' };
     if (error.code === 'VOID') return { status: 410, body: 'this Idempotency-Key was cancelled, and nothing was paid' };

@@ -100,6 +100,7 @@ async function postStep(accounts: Accounts, step: Parameters<Accounts['transfer'
   } catch (error) {
     if (!LedgerlineError.is(error)) throw error;
     if (error.code === 'DECLINED' || error.code === 'VOID') return error;
+    if (error.code === 'KEY_REUSED' && error.duplicate) return undefined;
     if (error.code === 'KEY_REUSED' && (await hasPosted(accounts, step.key)) === false) return error;
     throw error;
   }

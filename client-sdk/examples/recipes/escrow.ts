@@ -37,7 +37,7 @@ export async function payFromOrder(ledger: Ledgerline, { id, order, seller, amou
 /** Returns `amount` to the buyer, or without it all that is left. Rejects with DECLINED if the order has too little. */
 export async function refundOrder(accounts: Accounts, refund: Attempt & { readonly amount?: bigint }, prefix = '') {
   const [key, hold] = [`${prefix}escrow-refund:${refund.id}`, `${prefix}escrow:${refund.order}`];
-  // At strict level 3, an `amount` that is present but undefined is refused, and does not refund everything.
+  // An `amount` that is present but undefined is refused, and does not refund everything.
   const part = 'amount' in refund ? { amount: refund.amount, keepRest: true } : {};
   await accounts.capture({ type: 'escrow-refund.v1', key, hold, ...part });
 }

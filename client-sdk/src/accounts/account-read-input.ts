@@ -22,9 +22,8 @@ import type {
 } from '../api/api-account-reads.ts';
 import { invalid } from '../api/errors.ts';
 import { checkDeadline } from '../cluster/call-scope.ts';
-import { checkAnnotationNames, checkDate, checkDateBound, checkTags } from '../input/annotations.ts';
+import { checkDate, checkDateBound, checkTags } from '../input/annotations.ts';
 import { checkOptions, shown } from '../input/arguments.ts';
-import { checkAsOfSpelling } from '../input/as-of.ts';
 import { ON_SEARCH_END, type ParsedCursor, parseCursor as parseLogCursor, STATEMENT_OFFSET } from '../input/cursor.ts';
 import { checkSwitch } from '../input/filter-input.ts';
 import { checkOffset } from '../input/transaction-input.ts';
@@ -135,8 +134,6 @@ function checkBound(bound: unknown, what: string): WireLogBound | undefined {
 
 /** Returns `undefined` for the current state. `list`, `totals` and `tree` treat an `asOf` of null as absent. */
 export function checkPast(options: AccountGetOptions, { allowsNull = false } = {}): PastBounds | undefined {
-  checkAsOfSpelling(options);
-  checkAnnotationNames(options, ['effectiveBefore']);
   const asOf = allowsNull && options.asOf === null ? undefined : checkBound(options.asOf, 'asOf');
   const effectiveBefore = checkDateBound(options.effectiveBefore, 'effectiveBefore');
   return effectiveBefore === undefined ? asOf && { asOf, effectiveBefore } : { asOf, effectiveBefore };
@@ -144,8 +141,6 @@ export function checkPast(options: AccountGetOptions, { allowsNull = false } = {
 
 /** Returns the bounds of the listings at the start and at the end of a period. */
 export function checkPeriod(options: AccountMovementsOptions): { readonly opening: PastBounds; readonly closing: PastBounds } {
-  checkAsOfSpelling(options);
-  checkAnnotationNames(options, []);
   const { since, until, asOf } = options;
   if (checkDate(since, 'since') > checkDate(until, 'until')) throw invalid('since is later than until: swap them');
   const boundsAt = (effectiveBefore: Date) => checkPast({ asOf, effectiveBefore }, { allowsNull: true }) as PastBounds;
@@ -155,12 +150,6 @@ export function checkPeriod(options: AccountMovementsOptions): { readonly openin
 export function checkStatement(id: unknown, options: AccountStatementOptions, partition: number): StatementQuery {
   const { by, since, until, after } = options;
   const newestFirst = checkSwitch(options.newestFirst, 'newestFirst');
-  const names = { from: 'since', to: 'until', cursor: 'after', effectiveBefore: 'until', orderBy: 'by', sortBy: 'by' };
-  for (const [wrong, right] of Object.entries(names)) {
-    if (Reflect.get(options, wrong) !== undefined && Reflect.get(options, right) === undefined)
-      throw invalid(`a statement has no option \`${wrong}\`: write \`${right}\``);
-  }
-  checkAnnotationNames(options, []);
   const shared = { account: checkAccountId(id), limit: checkLimit(options.limit), newestFirst };
   if (by === undefined) {
     const position = after === undefined ? undefined : positionAfter(parseCursor(after, partition), newestFirst);

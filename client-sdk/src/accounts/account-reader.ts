@@ -38,11 +38,12 @@ import type {
 import { invalid, unexpectedAnswer } from '../api/errors.ts';
 import { type ClientContext, withScope } from '../cluster/call-scope.ts';
 import type { NodeConnection } from '../cluster/connection.ts';
-import { checkAnnotationNames } from '../input/annotations.ts';
-import { checkNoAsOf } from '../input/as-of.ts';
 import { boundToCluster, CursorFormatter, positionInCluster } from '../input/cursor.ts';
 import { isKeyHandle, partitionedKey } from '../input/keys.ts';
+import { checkKeyForm } from '../input/suspicious-keys.ts';
 import { namedKey } from '../input/transaction-input.ts';
+import { checkOptionNames } from '../input/unknown-options.ts';
+import { checkEndTimes } from '../input/unset-time.ts';
 import { BatchedReads } from '../read/batched-reads.ts';
 import { type Listing, listAccounts, listMovements } from './account-listings.ts';
 import {
@@ -113,7 +114,7 @@ export class AccountReader {
   }
 
   async get(idOrIds: string | readonly string[], options: AccountGetOptions = {}): Promise<Found | Found[]> {
-    this.#context.guards.checkOptions('accounts.get', options);
+    checkOptionNames('accounts.get', options);
     const call = checkReadOptions(options, this.#partition);
     const past = checkPast(options);
     const isList = Array.isArray(idOrIds);
@@ -126,7 +127,7 @@ export class AccountReader {
   }
 
   list(options: AccountListOptions & AccountGetOptions = {}): AsyncIterable<Account | AccountBalance> {
-    this.#context.guards.checkOptions('accounts.list', options);
+    checkOptionNames('accounts.list', options);
     const call = checkReportOptions(options, this.#partition);
     const past = checkPast(options, { allowsNull: true });
     const prefix = checkIdPart(options.prefix, 'prefix');
@@ -135,10 +136,8 @@ export class AccountReader {
   }
 
   holds(id: string, options: AccountHoldsOptions = {}): AsyncIterable<AccountHold> {
-    this.#context.guards.checkOptions('accounts.holds', options);
+    checkOptionNames('accounts.holds', options);
     const call = checkReadOptions(options, this.#partition);
-    checkNoAsOf(options, 'it lists only the holds that are open now');
-    checkAnnotationNames(options, []);
     const account = checkAccountId(id);
     const after = options.after === undefined ? undefined : parseHoldCursor(options.after, this.#partition);
     const page = { after, cursor: options.after, limit: checkLimit(options.limit) };
@@ -146,10 +145,8 @@ export class AccountReader {
   }
 
   async getHold(id: string, options: CallOptions = {}): Promise<AccountHoldDetails | undefined> {
-    this.#context.guards.checkOptions('accounts.getHold', options);
+    checkOptionNames('accounts.getHold', options);
     const call = checkReadOptions(options, this.#partition);
-    checkNoAsOf(options, 'read the history of the hold with `transactions({ hold })`');
-    checkAnnotationNames(options, []);
     const query = { kind: 'hold', id: checkAccountId(id, 'a hold id') } as const;
     const { hold } = (await queryAccounts(this.#context, { query, kind: 'hold' }, call)).answer;
     if (hold === undefined) return undefined;
@@ -158,21 +155,18 @@ export class AccountReader {
   }
 
   statement(id: string, options: AccountStatementOptions = {}): AsyncIterable<AccountStatementLine> {
-    this.#context.guards.checkOptions('accounts.statement', options);
+    checkOptionNames('accounts.statement', options);
     const call = checkReadOptions(options, this.#partition);
-    checkNoAsOf(options, 'end the statement with `until`, which is exclusive');
     const query = checkStatement(id, options, this.#partition);
     const mark = markOfLine(options.after);
     return { [Symbol.asyncIterator]: () => this.#statement(query, mark, call) };
   }
 
   async transaction(key: AccountKey, options: CallOptions = {}): Promise<AccountTransaction | undefined> {
-    this.#context.guards.checkOptions('accounts.transaction', options);
+    checkOptionNames('accounts.transaction', options);
     const partition = this.#partition;
     const call = checkReadOptions(options, partition);
-    checkNoAsOf(options, 'compare the `offset` of the result instead');
-    checkAnnotationNames(options, []);
-    this.#context.guards.checkKey(key);
+    checkKeyForm(key);
     const query = { kind: 'transaction', key: isKeyHandle(key) ? partitionedKey(key, partition, partition).wire : namedKey(key) } as const;
     const [found] = (await queryAccounts(this.#context, { query, kind: 'transactions' }, call)).answer.transactions;
     return found && transactionOf(found, this.#pageSource());
@@ -181,12 +175,12 @@ export class AccountReader {
   transactions(options: AccountTransactionsOptions = {}): AsyncIterable<AccountTransaction> {
     const call = checkReadOptions(options, this.#partition);
     const search = checkSearch(options, this.#partition);
-    for (const name of ['since', 'until'] as const) this.#context.guards.checkTime(name, options[name]);
+    checkEndTimes(options);
     return { [Symbol.asyncIterator]: () => this.#transactions(search, call) };
   }
 
   async totals(options: AccountPrefixOptions & AccountGetOptions = {}): Promise<AccountTotals> {
-    this.#context.guards.checkOptions('accounts.totals', options);
+    checkOptionNames('accounts.totals', options);
     const call = checkReportOptions(options, this.#partition);
     const past = checkPast(options, { allowsNull: true });
     const prefix = checkIdPart(options.prefix, 'prefix');
@@ -205,7 +199,7 @@ export class AccountReader {
   }
 
   async tree(options: AccountTreeOptions = {}): Promise<AccountTree> {
-    this.#context.guards.checkOptions('accounts.tree', options);
+    checkOptionNames('accounts.tree', options);
     const call = checkReportOptions(options, this.#partition);
     const past = checkPast(options, { allowsNull: true });
     const query = checkTree(options);
@@ -233,7 +227,7 @@ export class AccountReader {
   }
 
   movements(options: AccountMovementsOptions): AsyncIterable<AccountMovement> {
-    this.#context.guards.checkOptions('accounts.movements', options);
+    checkOptionNames('accounts.movements', options);
     const call = checkReportOptions(options, this.#partition);
     const period = checkPeriod(options);
     const prefix = checkIdPart(options.prefix, 'prefix');
@@ -242,10 +236,8 @@ export class AccountReader {
   }
 
   async grants(options: CallOptions = {}): Promise<AccountGrant[]> {
-    this.#context.guards.checkOptions('accounts.grants', options);
+    checkOptionNames('accounts.grants', options);
     const call = checkReadOptions(options, this.#partition);
-    checkNoAsOf(options, 'it lists only the grants that are in effect now');
-    checkAnnotationNames(options, []);
     const { answer } = await queryAccounts(this.#context, { query: { kind: 'grants' }, kind: 'grants' }, call);
     return answer.grants.map(grantOf);
   }

@@ -31,8 +31,13 @@ export interface OnBehalfOf {
   readonly role: 'scoped' | 'reader' | 'writer' | 'admin';
 }
 
+/** Options that have no effect. */
+export interface RetiredOptions {
+  readonly strict?: boolean | 0 | 1 | 2 | 3 | undefined;
+}
+
 /** The options of `Ledgerline.connect()`. `deadlineMs` and `signal` apply only to connecting. */
-export interface ConnectOptions<Types extends PayloadTypes = NoTypes> extends CallOptions {
+export interface ConnectOptions<Types extends PayloadTypes = NoTypes> extends CallOptions, RetiredOptions {
   /** The default `deadlineMs` of every call of this client, in milliseconds. Default: 10,000. */
   readonly defaultDeadlineMs?: number | undefined;
   /** The name of this client in the nodes' logs, at most 64 bytes. Default: `ledgerline-client`. */
@@ -61,12 +66,6 @@ export interface ConnectOptions<Types extends PayloadTypes = NoTypes> extends Ca
    * rejects instead of returning `under way`. Never use such a client for new traffic. Default: false.
    */
   readonly reconcile?: boolean | undefined;
-  /**
-   * Fails a call with INVALID, instead of emitting a process warning, if it has an unknown option, moves money without
-   * an idempotency key, or has a key that contains `[object Object]`. That is level 1, or `true`. Levels 2 and 3 add
-   * further checks, and 3 is recommended. Default: false.
-   */
-  readonly strict?: boolean | 0 | 1 | 2 | 3 | undefined;
   /** An OpenTelemetry tracer, with which the client creates a span for each submit. Default: no tracing. */
   readonly tracer?: Tracer | undefined;
 }

@@ -246,7 +246,10 @@ export class LedgerlineError extends Error {
    * reversed.
    */
   declare readonly account?: string | undefined;
-  /** With DECLINED: true if an earlier attempt under the same key was declined first. */
+  /**
+   * With DECLINED: true if an earlier attempt under the same key was declined first. With KEY_REUSED: true if the key
+   * has paid for the same content, but may have been built from an absent value, as in `fee:null`.
+   */
   declare readonly duplicate?: boolean;
   /**
    * The decline that is recorded under the idempotency key. Set with DECLINED, and with VOID or KEY_REUSED if another
@@ -271,6 +274,7 @@ export class LedgerlineError extends Error {
     if (details.restoredOffset !== undefined) this.restoredOffset = details.restoredOffset;
     if (details.paidKey !== undefined) this.paidKey = details.paidKey;
     const { declined, duplicate = false } = details;
+    if (code === 'KEY_REUSED' && duplicate) this.duplicate = true;
     if (declined === undefined) return;
     this.declined = declined;
     if (code !== 'DECLINED') return;
@@ -289,8 +293,8 @@ export class LedgerlineError extends Error {
 }
 
 /** Creates the error for an invalid argument. */
-export function invalid(message: string): LedgerlineError {
-  return new LedgerlineError('INVALID', message);
+export function invalid(message: string, hint?: string): LedgerlineError {
+  return new LedgerlineError('INVALID', message, { hint });
 }
 
 export function unexpectedAnswer(): LedgerlineError {

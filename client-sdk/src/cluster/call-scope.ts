@@ -6,7 +6,6 @@ import type { CallOptions, ErrorCode, KeyInput } from '../api/api.ts';
 import type { Tracer } from '../api/api-tracing.ts';
 import { invalid, LedgerlineError } from '../api/errors.ts';
 import { shown } from '../input/arguments.ts';
-import type { Guards } from '../input/guards.ts';
 import type { Payloads } from '../payload/payloads.ts';
 import { type Abortable, AbortHub } from './abort-hub.ts';
 import { backoffMs, sleep, spaceMs } from './backoff.ts';
@@ -26,25 +25,26 @@ export interface ClientContext {
   readonly closing: Set<{ onClose(): void }>;
   readonly defaultDeadlineMs: number;
   readonly payloads: Payloads;
-  readonly guards: Guards;
   readonly tracer: Tracer | undefined;
   /** The connect option `reconcile`. */
   readonly isReconciling?: boolean | undefined;
+  /** The client repeats earlier writes, so it accepts every key and every duplicate. */
+  readonly repeatsKeys?: boolean | undefined;
   /** The buffer pool for submit messages. */
   readonly buffers: BufferPool;
 }
 
 export function clientContext(
   cluster: Cluster,
-  options: Pick<ClientContext, 'defaultDeadlineMs' | 'payloads' | 'guards' | 'tracer' | 'isReconciling'>,
+  options: Pick<ClientContext, 'defaultDeadlineMs' | 'payloads' | 'tracer' | 'isReconciling' | 'repeatsKeys'>,
 ): ClientContext {
-  const { defaultDeadlineMs, payloads, guards, tracer, isReconciling } = options;
+  const { defaultDeadlineMs, payloads, tracer, isReconciling, repeatsKeys } = options;
   return {
     cluster,
     payloads,
-    guards,
     tracer,
     isReconciling,
+    repeatsKeys,
     ticker: new Ticker(),
     aborts: new AbortHub(),
     closing: new Set(),

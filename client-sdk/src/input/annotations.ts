@@ -1,13 +1,12 @@
 // Validates and encodes tags and value dates, in writes, searches and filters. Failures throw INVALID.
+
 import { types } from 'node:util';
 import { checkedTags, type EncodedTags, TIME_MAX, TIME_MIN, type WireAnnotations } from '../../protocol/account-tags.ts';
 import { latin1, WireError } from '../../protocol/wire.ts';
 import { invalid } from '../api/errors.ts';
 import { shown } from './arguments.ts';
 import { bytesOf, isAscii } from './transaction-input.ts';
-
-/** Options that are, or resemble, `tags`, `effectiveAt` or `effectiveBefore`, in lower case and without separators. */
-const SPELLING = /^(?:tags?$|ef+ec?tive|valuedate)/;
+import { checkTimeIsSet } from './unset-time.ts';
 
 /** Returns `undefined` if there are neither tags nor a value date. */
 export function checkAnnotations(
@@ -42,6 +41,7 @@ export function checkTags(tags: unknown, what: string): EncodedTags {
 /** Converts a value date to milliseconds since 1970. */
 export function checkTime(date: unknown, what: string, name: string): number {
   const time = checkDate(date, `${what}: \`${name}\``);
+  checkTimeIsSet(time, `${what}: \`${name}\``);
   if (time >= TIME_MIN && time <= TIME_MAX) return time;
   throw invalid(`${what}: \`${name}\` is ${shown(date)}: expected a Date in the years 1 to 9999`);
 }
@@ -55,13 +55,4 @@ export function checkDate(date: unknown, what: string): number {
   if (types.isDate(date) && !Number.isNaN(date.getTime())) return date.getTime();
   const advice = typeof date === 'string' || typeof date === 'number' ? '; convert a time with `new Date(value)`' : '';
   throw invalid(`${what} is ${date === undefined ? 'missing' : shown(date)}: expected a valid Date${advice}`);
-}
-
-/** For calls that ignore unknown options. Rejects a misspelled or unsupported option for tags or value dates. */
-export function checkAnnotationNames(options: object, supported: readonly string[]): void {
-  for (const name in options) {
-    if (supported.includes(name) || !SPELLING.test(name.toLowerCase().replace(/(?!^)[ _-]/g, ''))) continue;
-    const advice = supported.length === 0 ? '' : `: it takes ${supported.map((one) => `\`${one}\``).join(' and ')}`;
-    if (Reflect.get(options, name) !== undefined) throw invalid(`this call has no option \`${name}\`${advice}`);
-  }
 }

@@ -1,5 +1,5 @@
 // Validates the shape of arguments: objects, field names, and the options that all calls share. Failures throw INVALID.
-// The common misspellings of a field are always rejected, and guards.ts reports any other unknown field.
+// The common misspellings of a field are rejected here, and unknown-options.ts refuses any other unknown field.
 // transaction-input.ts and keys.ts validate the values.
 import { inspect } from 'node:util';
 import type { CallOptions } from '../api/api.ts';
@@ -124,21 +124,6 @@ export function checkOptions<T extends object>(options: T): T {
   if (signal !== undefined && !isSignal(signal)) throw invalid(`signal: expected an AbortSignal, found ${shown(signal)}`);
   checkOptionalText(Reflect.get(options, 'node'), 'node');
   return options;
-}
-
-/**
- * Validates the options of a submit. It rejects transaction fields there, unless the transaction has them too. The
- * mistake is likely because other calls take `partition` as an option.
- */
-export function checkSubmitOptions(input: object, options: CallOptions): void {
-  if (options === NO_OPTIONS) return;
-  checkOptions(options);
-  for (const field in options) {
-    if (field !== 'key' && field !== 'seen' && field !== 'partition' && field !== 'commitBefore') continue;
-    const value: unknown = Reflect.get(options, field);
-    const isHarmless = value === undefined || Reflect.get(input, field) !== undefined || (field === 'partition' && value === 1);
-    if (!isHarmless) throw invalid(`\`${field}\` is a field of the transaction, the first argument, not an option of submit`);
-  }
 }
 
 /** Throws INVALID if the value is not a tracer. */

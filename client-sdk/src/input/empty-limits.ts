@@ -1,25 +1,40 @@
-// Finds a field that limits money and is present but `undefined`, as from a missing property of a message. It counts as
-// absent, which lifts the limit. Every other empty value is invalid anyway, except `null` for `min` and `max`.
+// Refuses a field that limits money and is present but `undefined`, as from a missing property of a message, if its
+// default would lift the limit. Every other empty value is invalid anyway, except `null` for `min` and `max`.
 
-import { BOUND_NAMES, limitsMoney, SOURCE_NAMES } from '../../protocol/account-fields.ts';
+import { BOUND_NAMES, type FieldValues, limitsMoney, SOURCE_NAMES } from '../../protocol/account-fields.ts';
 import { byOperation, OPERATION_FIELDS, type OperationKind } from '../../protocol/account-operations.ts';
-
-/** Marks an operation with the name of its empty field, for the guards of the client that submits it. */
-export const EMPTY_LIMIT = Symbol('emptyLimit');
+import { refusedWrite } from './refused-write.ts';
 
 const LIMIT_FIELDS = byOperation((_, kind) => OPERATION_FIELDS[kind].filter(limitsMoney));
 
-/** `input` is valid. The name has no index, so that all items of a list share one warning. */
-export function findEmptyLimit(kind: OperationKind, input: object): string | undefined {
+/** `operation` is the validated `input`, and `what` names it in the error. */
+export function checkNoEmptyLimit(kind: OperationKind, input: object, operation: FieldValues, what: string): void {
+  const empty = findEmptyLimit(kind, input, operation);
+  if (empty === undefined) return;
+  const advice = `pass a value for \`${empty}\`, or omit the property if you intend no limit`;
+  throw refusedWrite(`${what}: \`${empty}\` is undefined, which would lift a limit`, advice);
+}
+
+function findEmptyLimit(kind: OperationKind, input: object, operation: FieldValues): string | undefined {
   for (const { name, type } of LIMIT_FIELDS[kind]) {
     if (!(name in input)) continue;
     const value = Reflect.get(input, name);
-    if (value === undefined) return name;
+    if (value === undefined) {
+      if (liftsLimit(kind, name, operation)) return name;
+      continue;
+    }
     const member =
       type === 'sources' ? emptyMember(value, SOURCE_NAMES) : type === 'bounds' ? emptyMember([value], BOUND_NAMES) : undefined;
     if (member !== undefined) return `${name}.${member}`;
   }
   return undefined;
+}
+
+/** An account opens without an overdraft by default, an update keeps what it omits, and `from` replaces `sources`. */
+function liftsLimit(kind: OperationKind, name: string, { upTo, amount, amounts, reinstate }: FieldValues): boolean {
+  if (kind === 'update' || name === 'min' || name === 'sources') return false;
+  if (kind === 'reverse') return amount === undefined && amounts === undefined && !reinstate;
+  return name !== 'atLeast' || upTo === true;
 }
 
 function emptyMember(records: readonly object[], names: readonly string[]): string | undefined {

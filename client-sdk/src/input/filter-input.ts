@@ -6,7 +6,7 @@ import { FILTER_VALUES_MAX } from '../../protocol/filter.ts';
 import type { WireFilter } from '../../protocol/messages.ts';
 import type { TailFilter } from '../api/api-tail.ts';
 import { invalid } from '../api/errors.ts';
-import { checkAnnotationNames, checkTags } from './annotations.ts';
+import { checkTags } from './annotations.ts';
 import { checkList, checkOptionalText, shown } from './arguments.ts';
 import { checkHeader, lockName } from './transaction-input.ts';
 
@@ -39,7 +39,6 @@ export function checkSwitch(value: boolean | undefined, what: string): boolean {
 
 /** Empty if there is no condition. */
 export function checkTagFilter(options: Pick<TailFilter, 'tags'>): EncodedTags {
-  checkAnnotationNames(options, ['tags']);
   return checkTags(options.tags, 'the filter');
 }
 

@@ -64,13 +64,18 @@ export function submittedKey(
   return { wire: writableKey(key), partition: chosen, handle: withText({ named: copyBytes(key), partition: chosen }) };
 }
 
-/** The key of a call that was rejected before it was sent. `undefined` if the key is missing or is itself invalid. */
+/**
+ * The key of a call that was rejected before it was sent. `undefined` if the key is missing or is itself invalid. Only
+ * `transact` is routed: in any other call, a `route` has never selected the partition.
+ */
 export function keyOfFailed(
   call: Pick<TransactionInput | RetryInput, 'key' | 'partition'> & { readonly route?: string | Uint8Array | undefined },
   partitions: number,
+  { isRouted = false } = {},
 ): SubmittedKey | undefined {
   try {
-    const { key, partition, route } = call;
+    const { key, partition } = call;
+    const route = isRouted ? call.route : undefined;
     return submittedKey({ key, partition: route === undefined ? partition : partitionOf(route, partitions) }, partitions);
   } catch {
     return undefined;

@@ -3,7 +3,9 @@
 /** Bounds the cost for a name that comes from untrusted input. */
 const NAME_LENGTH_MAX = 64;
 /** Names that other libraries use, which no edit distance would find. */
-const SYNONYMS: ReadonlyMap<string, string> = new Map(Object.entries({ ssl: 'tls', valuedate: 'effectiveat', cursor: 'after' }));
+const SYNONYMS: ReadonlyMap<string, string> = new Map(
+  Object.entries({ ssl: 'tls', valuedate: 'effectiveat', cursor: 'after', from: 'since', to: 'until', orderby: 'by', sortby: 'by' }),
+);
 
 /** Ignores case and separators. Returns `undefined` if no name is similar. */
 export function nearestName(given: string, names: Iterable<string>): string | undefined {

@@ -1,10 +1,10 @@
-// The option names of each call of a client. The compiler checks each list against its type, and guards.ts reports any
-// other name. Account writes and searches are absent, because they always reject unknown fields.
+// The option names of each call of a client. The compiler checks each list against its type, and unknown-options.ts
+// refuses any other name. Account writes and searches check their fields against their own descriptions.
 import type * as api from '../api/api.ts';
 import type { AnnotationOptions } from '../api/api-account-annotations.ts';
 import type * as reads from '../api/api-account-reads.ts';
 import type { ActivityOptions } from '../api/api-activity.ts';
-import type { ConnectOptions, OnBehalfOf, TlsOptions } from '../api/api-connect.ts';
+import type { ConnectOptions, OnBehalfOf, RetiredOptions, TlsOptions } from '../api/api-connect.ts';
 import type * as derive from '../api/api-derive.ts';
 import type { MembersChange, NewMember } from '../api/api-members.ts';
 import type * as storage from '../api/api-storage.ts';
@@ -46,7 +46,7 @@ const read = namesOf<api.ReadOptions>()(...PARTITION, 'node');
 
 /** By the name that messages use for the call, or for the nested object. */
 export const OPTION_NAMES = {
-  connect: namesOf<ConnectOptions>()(
+  connect: namesOf<Omit<ConnectOptions, keyof RetiredOptions>>()(
     ...CALL,
     'defaultDeadlineMs',
     'name',
@@ -55,7 +55,6 @@ export const OPTION_NAMES = {
     'tls',
     'onBehalfOf',
     'reconcile',
-    'strict',
     'tracer',
   ),
   tls: namesOf<TlsOptions>()('ca', 'certificate', 'key', 'passphraseFile', 'plain'),

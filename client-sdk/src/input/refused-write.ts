@@ -1,7 +1,7 @@
 // The errors for a write that is refused before it is sent, although another client may have committed the same
 // request: an earlier release, or one that uses gRPC. The outcome `none` would invite a second payment under a new key.
 import type { KeyInput } from '../api/api.ts';
-import { LedgerlineError } from '../api/errors.ts';
+import { invalid, LedgerlineError } from '../api/errors.ts';
 
 /** Registered, because a process can have several copies of the SDK. */
 const REFUSAL = Symbol.for('ledgerline.refusal');
@@ -26,6 +26,12 @@ export function refusedKey(message: string, advice: string): LedgerlineError {
   return errorOf(message, { subject: 'key', advice }, undefined);
 }
 
+/** For a write that needs a key and has none. `problem` is the reason, as a clause. */
+export function keylessError(problem: string): LedgerlineError {
+  const hint = `pass an idempotency key as \`key\`, derived from your own record. ${KEYLESS_ATTEMPT}`;
+  return invalid(`${problem} but has no \`key\`, so every retry would run again and could pay twice`, hint);
+}
+
 /** `undefined` unless the error is such a refusal, of a write that has a key. */
 export function refusalOf(error: unknown): Refusal | undefined {
   return LedgerlineError.is(error) ? Reflect.get(error, REFUSAL) : undefined;
@@ -42,7 +48,7 @@ export function refusedWriteHint({ subject, advice }: Refusal, resolve = 'call `
 export function withKeyOfWrite(error: LedgerlineError, refusal: Refusal, key: KeyInput | undefined): LedgerlineError {
   if (error.key !== undefined) return error;
   if (key !== undefined) return errorOf(error.message, refusal, key);
-  return new LedgerlineError('INVALID', error.message, { hint: `${refusal.advice}. ${KEYLESS_ATTEMPT}` });
+  return invalid(error.message, `${refusal.advice}. ${KEYLESS_ATTEMPT}`);
 }
 
 function errorOf(message: string, refusal: Refusal, key: KeyInput | undefined): LedgerlineError {

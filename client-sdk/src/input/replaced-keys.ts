@@ -1,13 +1,12 @@
-// Validates `replaces`, the keys of the earlier attempts of a write, at every strict level. submit/earlier-attempts.ts
-// resolves them.
+// Validates `replaces`, the keys of the earlier attempts of a write. submit/earlier-attempts.ts resolves them.
 import { isResumeKey } from '../../model/pause.ts';
 import { latin1 } from '../../protocol/wire.ts';
 import type { KeyInput, TransactionInput } from '../api/api.ts';
 import { invalid } from '../api/errors.ts';
 import { checkList, shown } from './arguments.ts';
-import type { Guards } from './guards.ts';
 import { ENCODED_KEY_TEXT, keyFromJson, withText } from './key-forms.ts';
 import { isKeyHandle, type SubmittedKey } from './keys.ts';
+import { checkKeyForm } from './suspicious-keys.ts';
 import { namedKey } from './transaction-input.ts';
 
 /** Every listed key costs a request to the leader, in each retry too. */
@@ -25,13 +24,13 @@ export interface Replacement {
 }
 
 /** Copies the list of the write whose key is `own`. Throws INVALID. */
-export function checkReplaces(replaces: ListedKeys, own: SubmittedKey | undefined, guards: Guards): Replacement {
+export function checkReplaces(replaces: ListedKeys, own: SubmittedKey | undefined): Replacement {
   if (checkList(replaces, '`replaces`').length > REPLACED_KEYS_MAX)
     throw invalid(`\`replaces\` has ${replaces.length} keys, at most ${REPLACED_KEYS_MAX} are allowed`);
   if (own === undefined || !('named' in own.handle)) throw invalid('`replaces` needs a `key` of your own, which a later attempt can list');
   const { partition, handle: key } = own;
   const names = new Set(replaces.map((listed, at) => checkListedKey(listed, `\`replaces[${at}]\``, partition)));
-  for (const listed of replaces) guards.checkKey(listed);
+  for (const listed of replaces) checkKeyForm(listed);
   const ownName = latin1(Buffer.from(key.named));
   if (names.has(ownName)) throw invalid('`replaces` contains the key of this write: list only the earlier attempts');
   checkComplete(ownName, names);

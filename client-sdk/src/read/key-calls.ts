@@ -8,9 +8,10 @@ import type { KeyInput, LookupAnswer, LookupOptions, PartitionOptions, ResolveAn
 import { asUnknown, LedgerlineError } from '../api/errors.ts';
 import { type CallScope, type ClientContext, checkDeadline, withScope } from '../cluster/call-scope.ts';
 import { checkOptions } from '../input/arguments.ts';
-import { checkNoAsOf } from '../input/as-of.ts';
 import { type FailedCall, isFailedCall, keyOfError } from '../input/error-key.ts';
 import { maybeBareKey, partitionedKey } from '../input/keys.ts';
+import { checkKeyForm } from '../input/suspicious-keys.ts';
+import { checkOptionNames } from '../input/unknown-options.ts';
 import type { InDoubtKeys } from '../submit/in-doubt-keys.ts';
 import type { KeyUse, RetryCalls } from '../submit/retries.ts';
 import { isStoredRefusal } from '../submit/stored-refusal.ts';
@@ -38,8 +39,7 @@ export class KeyCalls {
   }
 
   async lookup(key: string | KeyInput, options: LookupOptions): Promise<LookupAnswer> {
-    this.#checkGuards('lookup', key, options);
-    checkNoAsOf(options, 'compare the `offset` of the result instead');
+    this.#checkArguments('lookup', key, options);
     const bare = this.#maybeBare(key, options);
     if (bare !== undefined) return lookupEverywhere(bare);
     return this.#inPartition(key, options, async (scope, wire) => {
@@ -74,7 +74,7 @@ export class KeyCalls {
   }
 
   async #resolveKey(key: string | KeyInput, options: PartitionOptions): Promise<ResolveAnswer> {
-    this.#checkGuards('resolve', key, options);
+    this.#checkArguments('resolve', key, options);
     const bare = this.#maybeBare(key, options);
     if (bare !== undefined) return resolveEverywhere(bare);
     return this.#inPartition(key, options, async (scope, wire) => {
@@ -108,11 +108,11 @@ export class KeyCalls {
     }
   }
 
-  #checkGuards(call: 'lookup' | 'resolve', given: string | KeyInput, options: PartitionOptions): void {
-    const { guards, cluster } = this.#context;
+  #checkArguments(call: 'lookup' | 'resolve', given: string | KeyInput, options: PartitionOptions): void {
+    const { cluster } = this.#context;
     try {
-      guards.checkOptions(call, options);
-      guards.checkKey(given);
+      checkOptionNames(call, options);
+      checkKeyForm(given);
     } catch (error) {
       if (!LedgerlineError.is(error) || error.outcome === 'unknown' || given instanceof Uint8Array) throw error;
       const key = this.#maybeBare(given, options)?.key ?? partitionedKey(given, options.partition, cluster.partitions).handle;

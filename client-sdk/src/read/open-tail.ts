@@ -3,8 +3,7 @@ import type { ReadOptions } from '../api/api.ts';
 import type { TailOptions, TailState } from '../api/api-tail.ts';
 import { invalid } from '../api/errors.ts';
 import type { ClientContext } from '../cluster/call-scope.ts';
-import { checkList, checkOptions, shown } from '../input/arguments.ts';
-import { checkNoAsOf } from '../input/as-of.ts';
+import { checkList, checkOptions, checkRecord, shown } from '../input/arguments.ts';
 import { checkAfter, type ParsedCursor, parseCursor } from '../input/cursor.ts';
 import { checkFilter, checkSwitch } from '../input/filter-input.ts';
 import { wildcardsInFilter } from '../input/literal-wildcards.ts';
@@ -36,8 +35,7 @@ interface TailCalls {
 
 /** Throws INVALID or UNKNOWN_PARTITION. Nothing is sent until iteration starts. */
 export function openTail(context: ClientContext, options: TailOptions, calls: TailCalls): Tail {
-  checkNoAsOf(options, 'end the tail with the offset `to`; `offsetAt` converts a time');
-  if (options.partitions !== undefined) return new Tail(mergedPages(context, options, calls));
+  if (checkRecord(options, 'the options').partitions !== undefined) return new Tail(mergedPages(context, options, calls));
   return new Tail(logPages(context, checkOptions(options), { ...calls, readers: 1 }));
 }
 

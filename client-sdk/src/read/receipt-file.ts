@@ -9,8 +9,8 @@ import type { CommittedTransaction } from '../api/api.ts';
 import type { PayloadTypes, TypedTransaction } from '../api/api-payload.ts';
 import { invalid, LedgerlineError } from '../api/errors.ts';
 import { type ParsedCursor, parseCursor, shortenedDigest } from '../input/cursor.ts';
-import { Guards } from '../input/guards.ts';
 import { namesOf } from '../input/option-names.ts';
+import { checkNames } from '../input/unknown-options.ts';
 import { decodeJson, encodeJson } from '../payload/json.ts';
 import { Payloads } from '../payload/payloads.ts';
 import { readBatch } from './batch-payload.ts';
@@ -140,7 +140,7 @@ export function verifyReceipt<Types extends PayloadTypes>(
 ): TypedTransaction<Types, keyof Types>;
 export function verifyReceipt(receipt: string, digest: string): ProvenTransaction;
 export function verifyReceipt(receipt: string, digest: string, options?: VerifyReceiptOptions<PayloadTypes>): CommittedTransaction {
-  new Guards().checkNames('verifyReceipt', options, namesOf<VerifyReceiptOptions<PayloadTypes>>()('types'));
+  checkNames('verifyReceipt', options, namesOf<VerifyReceiptOptions<PayloadTypes>>()('types'));
   const trusted = parseTrustedDigest(digest);
   const read = readReceipt(receipt);
   trustedEnd(read, trusted);

@@ -19,6 +19,7 @@ import { transportError } from '../cluster/connection.ts';
 import { callLeader } from '../cluster/leader-call.ts';
 import { checkOptions } from '../input/arguments.ts';
 import { checkOffset } from '../input/transaction-input.ts';
+import { checkOptionNames } from '../input/unknown-options.ts';
 import { refusalError } from '../submit/refusal-errors.ts';
 import { findHolder } from './log-holder.ts';
 import { nodeResponse } from './node-response.ts';
@@ -45,7 +46,7 @@ export class PartitionSnapshots {
    * because a retry just takes another snapshot.
    */
   async take(options: CallOptions = {}): Promise<number> {
-    this.#context.guards.checkOptions('snapshots.take', options);
+    checkOptionNames('snapshots.take', options);
     const { cluster } = this.#context;
     return withScope(this.#context, { ...checkOptions(options), partition: this.partition }, async (scope) => {
       // A leader takes one snapshot at a time.
@@ -59,7 +60,7 @@ export class PartitionSnapshots {
 
   /** Lists the snapshots of every node, ordered by node id. */
   async list(options: CallOptions = {}): Promise<readonly NodeSnapshots[]> {
-    this.#context.guards.checkOptions('snapshots.list', options);
+    checkOptionNames('snapshots.list', options);
     const call = { method: 'listSnapshots', request: this.#request, decode: decodeListSnapshotsResponse } as const;
     const query = (node: string, scope: CallScope) => nodeResponse(this.#context.cluster, scope, { ...call, node });
     return (await this.#queryAllNodes(options, NODE_MS, query)).map(({ node, response }) => ({ node, snapshots: response?.snapshots }));
@@ -69,7 +70,7 @@ export class PartitionSnapshots {
    * Makes every node, or only `node`, reread and verify all its snapshots. `deadlineMs` covers the whole verification.
    */
   async verify(options: CallOptions & { readonly node?: string | undefined } = {}): Promise<readonly NodeVerdicts[]> {
-    this.#context.guards.checkOptions('snapshots.verify', options);
+    checkOptionNames('snapshots.verify', options);
     const call = { method: 'verifySnapshots', request: this.#request, decode: decodeVerifySnapshotsResponse, isLong: true } as const;
     const query = (node: string, scope: CallScope) => nodeResponse(this.#context.cluster, scope, { ...call, node });
     const { node } = checkOptions(options);
@@ -87,7 +88,7 @@ export class PartitionSnapshots {
    * `OVERLOADED`. Poll `list` for the result.
    */
   fetch(index: number, options: FetchOptions = {}): AsyncIterable<Uint8Array> {
-    this.#context.guards.checkOptions('snapshots.fetch', options);
+    checkOptionNames('snapshots.fetch', options);
     checkOffset(index, { min: 1, what: 'index' });
     const position = checkOffset(checkOptions(options).position ?? 0, { min: 0, what: 'position' });
     const reading = this.#fetching(index, position);

@@ -10,8 +10,8 @@ import { type CallScope, type ClientContext, withScope } from '../cluster/call-s
 import { callNode } from '../cluster/leader-call.ts';
 import { NodeChoice } from '../cluster/node-choice.ts';
 import { checkList, checkOptions, shown } from '../input/arguments.ts';
-import { checkNoAsOf } from '../input/as-of.ts';
 import { bytesOf, checkOffset, stateKey } from '../input/transaction-input.ts';
+import { checkOptionNames } from '../input/unknown-options.ts';
 import { refusalError } from '../submit/refusal-errors.ts';
 
 /** The maximum number of keys in one read. */
@@ -20,7 +20,6 @@ const KEYS_MAX = 1_024;
 const PAGE_ENTRIES_MAX = 1_000;
 /** How long a node may first wait for its state to be fresh enough. Shorter than the timeout of an attempt. */
 const WAIT_MS = 800;
-const NO_PAST_STATE = 'the state has only current values; read earlier ones from the log with `tail`';
 
 type Answer<K> = Extract<ReadStateAnswer, { readonly kind: K }>;
 
@@ -43,7 +42,7 @@ export class PartitionState {
 
   /** Returns the values of up to 1,024 keys, all at one offset. */
   async multiGet(keys: readonly (string | Uint8Array)[], options: StateReadOptions = {}): Promise<StateValues> {
-    this.#context.guards.checkOptions('state.get', options);
+    checkOptionNames('state.get', options);
     checkKeyCount(checkList(keys, 'the keys').length);
     const wanted = keys.map(stateKey);
     const { values, offset } = valuesOf(await this.#read({ kind: 'get-many', keys: wanted }, options), wanted);
@@ -56,9 +55,8 @@ export class PartitionState {
    * page.
    */
   range(options: StateRangeOptions = {}): StateRange {
-    this.#context.guards.checkOptions('state.range', options);
+    checkOptionNames('state.range', options);
     const { from, to } = bounds(checkOptions(options));
-    checkNoAsOf(options, NO_PAST_STATE);
     const limit = options.limit === undefined ? Number.POSITIVE_INFINITY : checkOffset(options.limit, { min: 0, what: 'limit' });
     const { at: first, node, deadlineMs, signal } = options;
     wireAt(first);
@@ -72,7 +70,6 @@ export class PartitionState {
 
   #read(query: WireStateQuery, options: StateReadOptions): Promise<Exclude<ReadStateAnswer, WireRefusal>> {
     const at = wireAt(checkOptions(options).at);
-    checkNoAsOf(options, NO_PAST_STATE);
     const { node } = options;
     const from = node === undefined && at.kind === 'linearizable' ? 'leader' : { node };
     return withScope(this.#context, { ...options, partition: this.partition }, (scope) =>

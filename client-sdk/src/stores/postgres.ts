@@ -7,8 +7,8 @@
 import type { Records, Store, WriteOptions, WriteScope } from '../api/api-store.ts';
 import { invalid } from '../api/errors.ts';
 import { foreignSpaceError, isBuildName } from '../api/foreign-space.ts';
-import { Guards } from '../input/guards.ts';
 import { namesOf } from '../input/option-names.ts';
+import { checkNames } from '../input/unknown-options.ts';
 import { FailureOrigins } from './failure-origins.ts';
 import { isTransientError, stateOf } from './postgres-errors.ts';
 import { READ_ONLY_COLUMNS, type ReadOnlyDefaults } from './postgres-fence.ts';
@@ -332,7 +332,7 @@ async function beginWrite(
 export function postgresStore<Pool extends PostgresPool>(options: PostgresStoreOptions<Pool>): Store<ConnectionOf<Pool>> {
   const { pool, timeoutMs = TIMEOUT_MS, sharedTables = [] } = options;
   if (typeof pool?.connect !== 'function') throw invalid('pool: expected a Pool of `pg`, as in `postgresStore({ pool })`');
-  new Guards().checkNames('postgresStore', options, namesOf<PostgresStoreOptions<PostgresPool>>()('pool', 'timeoutMs', 'sharedTables'));
+  checkNames('postgresStore', options, namesOf<PostgresStoreOptions<PostgresPool>>()('pool', 'timeoutMs', 'sharedTables'));
   if (typeof timeoutMs !== 'number' || !(timeoutMs >= TIMEOUT_MS_MIN && timeoutMs <= TIMEOUT_MS_MAX))
     throw invalid(`timeoutMs: expected a number from ${TIMEOUT_MS_MIN} to ${TIMEOUT_MS_MAX}`);
   if (!Array.isArray(sharedTables) || !sharedTables.every((name) => typeof name === 'string' && name.includes('.')))

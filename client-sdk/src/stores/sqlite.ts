@@ -4,8 +4,8 @@
 import type { Records, Store, WriteOptions, WriteScope } from '../api/api-store.ts';
 import { invalid } from '../api/errors.ts';
 import { isForeignSpace } from '../api/foreign-space.ts';
-import { Guards } from '../input/guards.ts';
 import { namesOf } from '../input/option-names.ts';
+import { checkNames } from '../input/unknown-options.ts';
 import { SerialCalls } from '../read/serial-calls.ts';
 import { FailureOrigins } from './failure-origins.ts';
 import { checkSpace, ONLY_SPACE } from './space-name.ts';
@@ -221,7 +221,7 @@ async function dropAll(session: Session, space: string): Promise<void> {
  *   or follows a rollback.
  */
 export function sqliteStore<Db = SqliteDatabase>(options: SqliteStoreOptions): SqliteStore<Db> {
-  const { file } = new Guards().checkNames('sqliteStore', options, namesOf<SqliteStoreOptions>()('file'));
+  const { file } = checkNames('sqliteStore', options, namesOf<SqliteStoreOptions>()('file'));
   const expected = "a path such as 'data/views.db', or ':memory:'";
   if (typeof file !== 'string') throw invalid(`file: expected ${expected}`);
   // An empty name is probably an unset variable. Only warn, because an earlier release may have stored data under it.

@@ -1,5 +1,5 @@
-// Validates the arguments of account writes against their description, and copies them into operations. Unlike
-// `submit`, it rejects unknown fields: ignoring a misspelled `amount` would capture a whole hold. It throws INVALID.
+// Validates the arguments of account writes against their description, and copies them into operations. It rejects
+// unknown fields: ignoring a misspelled `amount` would capture a whole hold. It throws INVALID.
 
 import { isUtf8 } from 'node:buffer';
 import type { AmountBounds, LegSource } from '../../model/account-operations.gen.ts';
@@ -14,7 +14,6 @@ import {
   COUNT_VALUE_MAX,
   type Field,
   type FieldValue,
-  type FieldValues,
   HOLD_EXPIRY_MS_MAX,
   isRequired,
   isSet,
@@ -25,6 +24,7 @@ import {
 } from '../../protocol/account-fields.ts';
 import { byOperation, OPERATION_FIELDS, OPERATIONS, type OperationKind } from '../../protocol/account-operations.ts';
 import { isTagName, TAG_NAME_RULE } from '../../protocol/account-tags.ts';
+import type { WireKey } from '../../protocol/messages.ts';
 import { type ByteString, byteStringOf, type WireAccountOperation } from '../../protocol/messages-accounts.ts';
 import { latin1 } from '../../protocol/wire.ts';
 import type { AccountKey, AccountLegInput, AccountOpen, AccountSource } from '../api/api-account-inputs.gen.ts';
@@ -32,9 +32,8 @@ import type { AccountSourcedLeg, AccountTransferInput } from '../api/api-account
 import { invalid } from '../api/errors.ts';
 import { checkTime } from '../input/annotations.ts';
 import { checkList, checkRecord, shown } from '../input/arguments.ts';
-import { EMPTY_LIMIT, findEmptyLimit } from '../input/empty-limits.ts';
-import type { OriginalKey } from '../input/guards.ts';
-import { hasText } from '../input/key-forms.ts';
+import { checkNoEmptyLimit } from '../input/empty-limits.ts';
+import { ENCODED_KEY_TEXT, hasText } from '../input/key-forms.ts';
 import { isKeyHandle, partitionedKey } from '../input/keys.ts';
 import { refusedWrite } from '../input/refused-write.ts';
 import { bytesOf, isAscii, namedKey } from '../input/transaction-input.ts';
@@ -107,7 +106,7 @@ function legOperations(input: AccountTransferInput, legs: readonly (AccountLegIn
 
 /** `input` has no unknown fields. */
 function operationOf(kind: OperationKind, input: object, what: string, context: OperationContext = {}): WireAccountOperation {
-  const operation: Record<string | symbol, FieldValue> = { kind };
+  const operation: Record<string, FieldValue> = { kind };
   for (const field of CHECKED_FIELDS[kind]) {
     const given = (input as Readonly<Record<string, unknown>>)[field.name];
     const isAbsent =
@@ -126,19 +125,9 @@ function operationOf(kind: OperationKind, input: object, what: string, context: 
   }
   const error = OPERATIONS[kind].check?.(operation, (name) => `\`${name}\``);
   if (error !== undefined) throw (kind === 'reverse' ? invalidRefund : invalid)(`${what}: ${error}`);
-  const empty = findEmptyLimit(kind, input);
-  if (empty !== undefined) {
-    if (kind === 'reverse') checkRefundAmount(operation, what, empty);
-    operation[EMPTY_LIMIT] = empty;
-  }
+  checkNoEmptyLimit(kind, input, operation, what);
   // The type is generated from the same description.
   return operation as WireAccountOperation;
-}
-
-/** Every strict level refuses an empty field that would refund the whole payment. */
-function checkRefundAmount({ amount, amounts, reinstate }: FieldValues, what: string, empty: string): void {
-  if (amount === undefined && amounts === undefined && !reinstate)
-    throw invalidRefund(`${what}: \`${empty}\` is undefined: omit the property to return all that is left`);
 }
 
 function checkValue(value: unknown, field: Field, what: string, { key, partition = 1 }: OperationContext): FieldValue {
@@ -207,12 +196,20 @@ function holdIdOf(key: AccountKey): ByteString {
   return latin1(bytes);
 }
 
-function checkOriginalKey(key: AccountKey | undefined, name: string, partition: number): OriginalKey {
+function checkOriginalKey(key: AccountKey | undefined, name: string, partition: number): WireKey {
   if (key === undefined) throw invalid(`${name} is missing: pass the key of the transaction to reverse`);
-  if (!isKeyHandle(key)) return namedKey(key, name);
+  if (!isKeyHandle(key)) return checkNotKeyText(namedKey(key, name), name);
   if (key.partition !== undefined && key.partition !== partition)
     throw invalid(`${name} is a key of partition ${shown(key.partition)}, so it cannot be reversed in partition ${partition}`);
-  return { ...partitionedKey(key, partition, partition).wire, isReturned: hasText(key) };
+  const { wire } = partitionedKey(key, partition, partition);
+  return hasText(key) ? wire : checkNotKeyText(wire, name);
+}
+
+/** This is not the key of the call, so nothing is in doubt. */
+function checkNotKeyText(key: WireKey, name: string): WireKey {
+  const text = latin1(key.bytes);
+  if (key.kind === 'generated' || !ENCODED_KEY_TEXT.test(text)) return key;
+  throw invalid(`${name}: ${shown(text)} is only the text of a generated or binary key: pass the key itself, or its parsed JSON`);
 }
 
 function checkId(id: unknown, what: string, name: string): ByteString {

@@ -8,6 +8,7 @@ import { writeTransaction } from '../../protocol/transaction.ts';
 import { bytesField } from '../../protocol/wire.ts';
 import type { CallOptions, KeyInput } from '../api/api.ts';
 import type { CheckedInput } from '../input/transaction-input.ts';
+import type { FirstUse } from './first-use.ts';
 import type { BufferLocation, RetryCheck } from './submit-call.ts';
 
 /** The largest message of a list. With these bytes, a transfer of one leg can have ids of about 20 characters. */
@@ -28,6 +29,8 @@ export interface ItemSettings {
   readonly options: CallOptions;
   readonly retry: RetryCheck;
   readonly requirement: Requirement;
+  /** Set if the key is suspicious, so such an item shares its settings with no other. */
+  readonly firstUse: FirstUse | undefined;
 }
 
 export interface BatchItem {
@@ -133,6 +136,7 @@ function isSame(one: ItemSettings, other: ItemSettings): boolean {
     one.commitBefore === other.commitBefore &&
     one.options === other.options &&
     one.retry === other.retry &&
-    one.requirement === other.requirement
+    one.requirement === other.requirement &&
+    one.firstUse === other.firstUse
   );
 }

@@ -20,6 +20,7 @@ import { LedgerlineError } from '../api/errors.ts';
 import { ACCOUNT_OPERATIONS, ANNOTATIONS, type WithAccountOperations } from '../input/copy-input.ts';
 import { operationOf } from '../input/type-version.ts';
 import type { Payloads } from '../payload/payloads.ts';
+import type { FirstUse } from './first-use.ts';
 import type { RetryCheck, SubmitCall } from './submit-call.ts';
 
 /** A read by key does not return the term. */
@@ -28,6 +29,12 @@ export type KeyReadOptions = CallOptions & { readonly partition: number };
 
 /** Whether a key is used, as a node reports it: `committed` includes a void, a decline and a refusal of `transact`. */
 export type KeyUse = (KeyCommit & { readonly isVoid: boolean; readonly declined?: AccountDecline }) | { readonly kind: 'not-yet' };
+
+/** What a submit checks before it reports a result. */
+export interface ResultChecks {
+  readonly retry?: RetryCheck | undefined;
+  readonly firstUse?: FirstUse | undefined;
+}
 
 export interface RetryCalls {
   readonly payloads: Payloads;
@@ -42,7 +49,11 @@ export interface RetryCalls {
   /** As with `lookup`, a refusal of `transact` is `committed`. */
   resolve(key: KeyInput, options: CallOptions): Promise<ResolveAnswer>;
   /** Sends the input as it is, without applying a schema. */
-  submit(input: (TransactionInput | RetryInput) & WithAccountOperations, options: CallOptions, retry?: RetryCheck): Promise<SubmitReceipt>;
+  submit(
+    input: (TransactionInput | RetryInput) & WithAccountOperations,
+    options: CallOptions,
+    checks?: ResultChecks,
+  ): Promise<SubmitReceipt>;
 }
 
 type Content = Pick<CommittedTransaction, 'type' | 'header' | 'data' | 'deltas'>;
@@ -99,12 +110,12 @@ async function compareAtLeader(calls: RetryCalls, call: SubmitCall, content: Con
  */
 export async function submitIfKeyTaken(
   calls: RetryCalls,
-  { input, key, retry }: { readonly input: TransactionInput | RetryInput; readonly key: KeyInput; readonly retry: RetryCheck },
+  { input, key, checks }: { readonly input: TransactionInput | RetryInput; readonly key: KeyInput; readonly checks: ResultChecks },
   { deadlineMs, signal }: CallOptions & { readonly deadlineMs: number },
 ): Promise<SubmitReceipt | undefined> {
   const end = performance.now() + deadlineMs;
   if ((await calls.lookup(key, { deadlineMs, signal })).kind !== 'committed') return undefined;
-  return calls.submit(input, { deadlineMs: Math.max(1, end - performance.now()), signal }, retry);
+  return calls.submit(input, { deadlineMs: Math.max(1, end - performance.now()), signal }, checks);
 }
 
 function withPayload(content: Content, text: string): Content {

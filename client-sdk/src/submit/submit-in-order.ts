@@ -85,9 +85,9 @@ export class OrderedSubmit {
    * Validates and encodes the next item, which has a named key and account operations. `options` are already validated.
    * Nothing refers to the caller's objects afterwards. If this throws, pass the error to `addInvalid`.
    */
-  add(position: number, { input, payload }: PreparedInput, options: CallOptions): void {
+  add(position: number, { input, payload, firstUse }: PreparedInput, options: CallOptions): void {
     if (payload?.unstable !== undefined) {
-      this.#parts.push({ position, input: copyInput(input), payload, options });
+      this.#parts.push({ position, input: copyInput(input), payload, firstUse, options });
       this.#batch = undefined;
       return;
     }
@@ -101,7 +101,14 @@ export class OrderedSubmit {
     this.#batch.add(checked, {
       position,
       key: isKeyHandle(input.key) ? handle : copyBytes(input.key as string | Uint8Array),
-      settings: { type: input.type, commitBefore, options, retry: payload ?? NO_PAYLOAD, requirement: requirementOf(checked.fields) },
+      settings: {
+        type: input.type,
+        commitBefore,
+        options,
+        retry: payload ?? NO_PAYLOAD,
+        requirement: requirementOf(checked.fields),
+        firstUse,
+      },
       // Copies, to avoid pretenuring: see `receiptOf` in receipts.ts.
       operations: this.#list.receipts ? accountOperations?.map((operation) => ({ ...operation })) : undefined,
     });
@@ -114,7 +121,14 @@ export class OrderedSubmit {
     const written = this.#submits.maybeWriteTransfer(input, { buffer: batch.buffer, start: batch.bytes, receipts: this.#list.receipts });
     if (written === undefined) return false;
     const { end, key, type, operations, annotations } = written;
-    const settings = { type, commitBefore: undefined, options, retry: NO_PAYLOAD, requirement: requirementOf({ annotations }) };
+    const settings = {
+      type,
+      commitBefore: undefined,
+      options,
+      retry: NO_PAYLOAD,
+      requirement: requirementOf({ annotations }),
+      firstUse: undefined,
+    };
     batch.addWritten(end, { position, key, settings, operations });
     return true;
   }
@@ -310,6 +324,7 @@ export class OrderedSubmit {
       span,
       events,
       retry: settings.retry,
+      firstUse: settings.firstUse,
       wantsReceipt: receipts,
       accountOperations: operations,
       sequence,

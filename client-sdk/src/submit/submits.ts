@@ -1,6 +1,7 @@
 // The entry point of every write of one client: applies the payload schema, validates the transaction, and hands it to
 // the submitter of its partition.
 
+import { OPERATIONS } from '../../protocol/account-operations.ts';
 import { KeyGenerator } from '../../protocol/generated-key.ts';
 import type { WritableKey } from '../../protocol/transaction.ts';
 import type { CallOptions, KeyInput, RetryInput, SubmitReceipt, TransactionInput } from '../api/api.ts';
@@ -8,19 +9,22 @@ import type { TransactOptions } from '../api/api-transact.ts';
 import { asUnknown, LedgerlineError } from '../api/errors.ts';
 import { type ClientContext, checkDeadline, withScope } from '../cluster/call-scope.ts';
 import { Callbacks } from '../cluster/callbacks.ts';
-import { checkOptions, checkSubmitOptions, checkTransactionRecord } from '../input/arguments.ts';
+import { checkOptions, checkTransactionRecord, NO_OPTIONS } from '../input/arguments.ts';
 import { copyInput } from '../input/copy-input.ts';
 import { isKeyHandle, keyOfFailed, submittedKey } from '../input/keys.ts';
-import { refusalOf, withKeyOfWrite } from '../input/refused-write.ts';
+import { keylessError, refusalOf, withKeyOfWrite } from '../input/refused-write.ts';
 import { checkReplaces, type ListedKeys, type Replacement } from '../input/replaced-keys.ts';
+import { checkKeyForm, isSuspiciousKey, maybeKeyRefusal } from '../input/suspicious-keys.ts';
 import { type CheckedInput, checkInput, checkPartition, KnownTypes } from '../input/transaction-input.ts';
+import { checkFieldNames, checkSubmitOptionNames } from '../input/unknown-options.ts';
 import { type EncodedPayload, withPayloadText } from '../payload/payloads.ts';
 import { rejectWithCallerStack } from './caller-stack.ts';
 import { resolveEarlierAttempts } from './earlier-attempts.ts';
 import type { KeySearch } from './expired-key.ts';
+import { FirstUse } from './first-use.ts';
 import type { InDoubtKeys } from './in-doubt-keys.ts';
 import type { CommitStatus } from './receipts.ts';
-import { type RetryCalls, submitIfKeyTaken } from './retries.ts';
+import { type ResultChecks, type RetryCalls, submitIfKeyTaken } from './retries.ts';
 import { type RetryCheck, SubmitCall, type SubmitCallOptions } from './submit-call.ts';
 import { SubmitEvents } from './submit-events.ts';
 import { SpanStarter } from './submit-span.ts';
@@ -35,6 +39,8 @@ const RESOLVING_CODES: readonly string[] = ['KEY_REUSED', 'VOID', 'DECLINED'];
 export interface PreparedInput {
   readonly input: TransactionInput | RetryInput;
   readonly payload: EncodedPayload | undefined;
+  /** Set if the key is suspicious. */
+  readonly firstUse: FirstUse | undefined;
 }
 
 export interface TransferOptions extends CallOptions {
@@ -76,7 +82,7 @@ export class Submits {
     this.#parts = parts;
     this.#transfers = new TransferWriter(context, this.#types);
     this.calls = {
-      submit: (input, options, retry) => new Promise((resolve, reject) => this.#send(input, options, { resolve, reject }, retry)),
+      submit: (input, options, checks = {}) => new Promise((resolve, reject) => this.#send(input, options, { resolve, reject }, checks)),
       payloads: context.payloads,
       get: parts.get,
       isScoped: () => context.cluster.isScoped(),
@@ -90,7 +96,7 @@ export class Submits {
   /** The public `submit`. */
   submit(input: TransactionInput | RetryInput, options: CallOptions): Promise<SubmitReceipt> {
     try {
-      return this.submitPrepared(this.prepare(input), this.#context.guards.checkSubmitOptions(input, options));
+      return this.submitPrepared(this.prepare(input), checkSubmitOptionNames(input, options));
     } catch (error) {
       return Promise.reject(this.unsent(error, input));
     }
@@ -154,37 +160,49 @@ export class Submits {
   /** Throws INVALID or CLOSED. */
   prepare(input: TransactionInput | RetryInput): PreparedInput {
     this.#parts.checkAcceptsWrites();
-    return this.prepareOwn(this.#context.guards.checkFields('the transaction', checkTransactionRecord(input)));
+    return this.prepareOwn(checkFieldNames('the transaction', checkTransactionRecord(input)));
   }
 
   /** Like `prepare`, for a transaction that the SDK has built, whose field names need no check. */
   prepareOwn(input: TransactionInput | RetryInput): PreparedInput {
     this.#parts.checkAcceptsWrites();
-    this.#context.guards.checkKey(input.key, 'write');
+    const firstUse = this.checkKey(input);
     const payload = this.#context.payloads.ofInput(input);
-    return { input: payload === undefined ? input : withPayloadText(input, payload.text), payload };
+    return { input: payload === undefined ? input : withPayloadText(input, payload.text), payload, firstUse };
+  }
+
+  /** Throws INVALID if the key of a write is a mistake. Returns the state of the call if the key only may be one. */
+  checkKey(write: Keyed): FirstUse | undefined {
+    const { key } = write;
+    const { cluster, repeatsKeys } = this.#context;
+    checkKeyForm(key);
+    if (repeatsKeys) return undefined;
+    const refusal = maybeKeyRefusal(key);
+    if (refusal !== undefined) throw refusal;
+    const partition = isSuspiciousKey(key) ? keyOfFailed(write, cluster.partitions)?.partition : undefined;
+    return partition === undefined ? undefined : new FirstUse(this.submitter(partition).acknowledged, cluster.appliedOffset(partition));
   }
 
   /** Submits the transaction. Throws if it is rejected before it is queued: pass that error through `unsent`. */
-  #start({ input, payload }: PreparedInput, options: CallOptions, completion: Completion): void {
-    if (input.replaces !== undefined)
-      this.#sendReplacing({ input, payload }, input.replaces, options).then(completion.resolve, completion.reject);
-    else if (payload?.unstable === undefined) this.#send(input, options, completion, payload ?? NO_PAYLOAD);
-    else this.#sendUnstable(copyInput(input), options, payload).then(completion.resolve, completion.reject);
+  #start(prepared: PreparedInput, options: CallOptions, completion: Completion): void {
+    const { input, payload, firstUse } = prepared;
+    if (input.replaces !== undefined) this.#sendReplacing(prepared, input.replaces, options).then(completion.resolve, completion.reject);
+    else if (payload?.unstable === undefined) this.#send(input, options, completion, { retry: payload ?? NO_PAYLOAD, firstUse });
+    else this.#sendUnstable(copyInput(input), options, { retry: payload, firstUse }).then(completion.resolve, completion.reject);
   }
 
   /** Throws before it voids any key if the write is invalid. */
-  #sendReplacing({ input: given, payload }: PreparedInput, replaces: ListedKeys, options: CallOptions): Promise<SubmitReceipt> {
-    const { cluster, guards, defaultDeadlineMs } = this.#context;
-    const input = { ...copyInput(given), replaces: undefined };
-    checkSubmitOptions(input, options);
+  #sendReplacing(prepared: PreparedInput, replaces: ListedKeys, options: CallOptions): Promise<SubmitReceipt> {
+    const { cluster, defaultDeadlineMs } = this.#context;
+    const input = { ...copyInput(prepared.input), replaces: undefined };
+    if (options !== NO_OPTIONS) checkOptions(options);
     const own = submittedKey(input, cluster.partitions);
-    const replacement = checkReplaces(replaces, own, guards);
+    const replacement = checkReplaces(replaces, own);
     this.check(input, own?.wire);
     const { deadlineMs = defaultDeadlineMs, signal } = options;
     return this.submitter(replacement.partition).during(async () => {
       const remainingMs = await this.replace(replacement, { deadlineMs, signal, isRetry: isKeyHandle(input.key) });
-      return this.submitPrepared({ input, payload }, { deadlineMs: remainingMs, signal });
+      return this.submitPrepared({ ...prepared, input }, { deadlineMs: remainingMs, signal });
     });
   }
 
@@ -206,12 +224,16 @@ export class Submits {
   }
 
   /** A payload that readers would parse differently is INVALID, unless this is a retry of a committed transaction. */
-  async #sendUnstable(input: TransactionInput | RetryInput, options: CallOptions, retry: EncodedPayload): Promise<SubmitReceipt> {
+  async #sendUnstable(
+    input: TransactionInput | RetryInput,
+    options: CallOptions,
+    checks: ResultChecks & { readonly retry: EncodedPayload },
+  ): Promise<SubmitReceipt> {
     try {
       const key = submittedKey(input, this.#context.cluster.partitions)?.handle;
       const { deadlineMs = this.#context.defaultDeadlineMs, signal } = checkOptions(options);
-      const receipt = key && (await submitIfKeyTaken(this.calls, { input, key, retry }, { deadlineMs, signal }));
-      if (receipt === undefined) throw retry.unstable;
+      const receipt = key && (await submitIfKeyTaken(this.calls, { input, key, checks }, { deadlineMs, signal }));
+      if (receipt === undefined) throw checks.retry.unstable;
       return receipt;
     } catch (error) {
       throw LedgerlineError.is(error) && RESOLVING_CODES.includes(error.code) ? error : this.unsent(error, input);
@@ -221,18 +243,14 @@ export class Submits {
   /** Validates and measures a prepared transaction. */
   check(input: TransactionInput | RetryInput, key: WritableKey | undefined): CheckedInput {
     const checked = checkInput(input, key, { limits: this.#context.cluster.limits ?? this.#parts.limits(), types: this.#types });
-    const { guards } = this.#context;
-    const operations = checked.fields.accountOperations;
-    if (key === undefined) guards.checkKeyless(input.type, operations);
-    for (const operation of operations ?? []) if (operation.kind === 'reverse') guards.checkOriginal(operation.of);
-    guards.checkLimits(operations);
-    guards.checkWriteTimes(checked.fields);
+    if (key === undefined && checked.fields.accountOperations?.some(({ kind }) => OPERATIONS[kind].movesMoney))
+      throw keylessError(`a transaction (type ${input.type}) moves money`);
     return checked;
   }
 
-  #send(input: TransactionInput | RetryInput, options: CallOptions, completion: Completion, retry: RetryCheck | undefined): void {
+  #send(input: TransactionInput | RetryInput, options: CallOptions, completion: Completion, { retry, firstUse }: ResultChecks): void {
     this.#parts.checkOpen();
-    checkSubmitOptions(input, options);
+    if (options !== NO_OPTIONS) checkOptions(options);
     const { cluster, tracer, defaultDeadlineMs } = this.#context;
     const own = submittedKey(input, cluster.partitions);
     const partition = own?.partition ?? checkPartition(input.partition, cluster.partitions);
@@ -252,6 +270,7 @@ export class Submits {
       span: tracer === undefined ? undefined : new SpanStarter(tracer, { partition, type: input.type }).start(),
       events: SubmitEvents.maybeStart(),
       retry,
+      firstUse,
       accountOperations: checked.fields.accountOperations,
       annotations: checked.fields.annotations,
       resolve: resolve as SubmitCallOptions['resolve'],
@@ -264,15 +283,15 @@ export class Submits {
    * The error of a call that was rejected before anything was sent. Its outcome is `unknown` while an earlier call
    * under the same key is in doubt. Otherwise the caller would make the payment again, under another key.
    */
-  unsent(error: unknown, about: Keyed, unknownHint?: string): unknown {
-    const own = keyOfFailed(about, this.#context.cluster.partitions);
+  unsent(error: unknown, about: Keyed, transact?: { readonly unknownHint: string }): unknown {
+    const own = keyOfFailed(about, this.#context.cluster.partitions, { isRouted: transact !== undefined });
     if (!LedgerlineError.is(error)) return error;
     const refusal = refusalOf(error);
     // A key that is invalid here leaves the outcome of a refusal unknown.
     if (refusal !== undefined && (own !== undefined || about.key === undefined)) return withKeyOfWrite(error, refusal, own?.handle);
     if (own === undefined) return error;
     const isInDoubt = isKeyHandle(about.key) || this.inDoubtKeys(own.partition)?.has(own.handle) === true;
-    return isInDoubt ? asUnknown(error, own.handle, unknownHint) : error;
+    return isInDoubt ? asUnknown(error, own.handle, transact?.unknownHint) : error;
   }
 
   /** The key of a call in the form that errors carry, or `undefined` if it has no valid key. */

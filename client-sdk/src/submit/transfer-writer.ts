@@ -12,6 +12,7 @@ import { DATA_TAG, NAMED_KEY_TAG, TRANSFER_TYPE, TYPE_TAG } from '../../protocol
 import { bytesField, type MeasuredText, writeContent, writeLatin1, writeVarint } from '../../protocol/wire.ts';
 import type { ClientContext } from '../cluster/call-scope.ts';
 import { checkAnnotations } from '../input/annotations.ts';
+import { isPlainKey } from '../input/suspicious-keys.ts';
 import { dataOf, isAscii, type KnownTypes } from '../input/transaction-input.ts';
 
 /** The largest transaction that is written here. Its length has at most two bytes. */
@@ -87,8 +88,7 @@ export class TransferWriter {
 
   #write(input: Fields, { buffer, start, receipts }: TransferTarget): WrittenTransfer | undefined {
     const { key, type = TRANSFER_TYPE, data, legs } = input;
-    if (!isText(key, KEY_BYTES_MAX) || !isAscii(key)) return undefined;
-    this.#context.guards.checkKey(key, 'write');
+    if (!isText(key, KEY_BYTES_MAX) || !isAscii(key) || !isPlainKey(key)) return undefined;
     if (typeof type !== 'string' || this.#context.payloads.has(type)) return undefined;
     let at = type === TRANSFER_TYPE ? start + 2 : writeBytes(buffer, start + 2, TYPE_TAG, this.#types.bytesOf(type));
     at = writeBytes(buffer, at, NAMED_KEY_TAG, { text: key, length: key.length });
@@ -97,7 +97,6 @@ export class TransferWriter {
     const count = legs === undefined ? 1 : legs.length;
     const operations = receipts ? new Array<WireLeg>(count) : undefined;
     const annotations = checkAnnotations(input, 'transfer');
-    if (annotations !== undefined) this.#context.guards.checkTime('effectiveAt', annotations.effectiveAt);
     const encoded = annotations === undefined ? '' : encodeAnnotations(annotations);
     if (at + encoded.length > buffer.length) return undefined;
     const legsAt = writeLatin1(buffer, at, encoded);
@@ -163,9 +162,8 @@ function hasOnlyLegFields(leg: unknown): boolean {
   return isFixed(leg);
 }
 
-/** The general path reports these fields if they are `undefined`. */
 function isFixed(leg: Fields): boolean {
-  return !('sources' in leg || 'atLeast' in leg);
+  return leg.sources === undefined && leg.atLeast === undefined;
 }
 
 function isLegList(legs: unknown, { from, to, amount, upTo, force }: Fields): legs is readonly unknown[] {

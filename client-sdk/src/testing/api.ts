@@ -1,16 +1,14 @@
 // The public types of `@ledgerline/client/testing`, for testing services. The implementation is in cmd/testkit and is
 // bundled separately, because it runs the real node, on which the client does not depend.
 import type { AccountGrantInput } from '../api/api-account-inputs.gen.ts';
-import type { TlsOptions } from '../api/api-connect.ts';
+import type { RetiredOptions, TlsOptions } from '../api/api-connect.ts';
 import type { NoTypes, PayloadTypes } from '../api/api-payload.ts';
 import type { Ledgerline } from '../ledgerline.ts';
 
 /** The options of `memoryLedger()`. */
-export interface MemoryLedgerOptions<Types extends PayloadTypes = NoTypes> {
+export interface MemoryLedgerOptions<Types extends PayloadTypes = NoTypes> extends RetiredOptions {
   /** The payload schemas of `ledger`, as in `ConnectOptions.types`. */
   readonly types?: Types | undefined;
-  /** Whether `ledger` rejects likely mistakes, as in `ConnectOptions.strict`. Default: false. */
-  readonly strict?: boolean | 0 | 1 | 2 | 3 | undefined;
   /** The number of partitions, 1 to 64. Default: 1. */
   readonly partitions?: number | undefined;
   /** An integer that seeds all randomness, such as the delays. Default: 1. */

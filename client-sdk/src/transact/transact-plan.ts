@@ -8,9 +8,13 @@ import { type ClientContext, checkDeadline } from '../cluster/call-scope.ts';
 import { checkAnnotations } from '../input/annotations.ts';
 import { checkOptions, checkTransactionRecord, shown } from '../input/arguments.ts';
 import { isKeyHandle, submittedKey } from '../input/keys.ts';
+import { keylessError } from '../input/refused-write.ts';
 import { checkReplaces, type Replacement } from '../input/replaced-keys.ts';
 import { routed } from '../input/route.ts';
 import { checkPartition, checkType } from '../input/transaction-input.ts';
+import { checkOptionNames } from '../input/unknown-options.ts';
+import type { FirstUse } from '../submit/first-use.ts';
+import type { Submits } from '../submit/submits.ts';
 import { canonicalRequest } from './first-answer.ts';
 import { type DecisionRows, hasRows, ROWS } from './rows.ts';
 
@@ -24,6 +28,8 @@ export interface TransactPlan {
   readonly key: Extract<KeyInput, { readonly named: unknown }> | undefined;
   /** The key comes from an error or a receipt, so a transaction may be committed under it. */
   readonly isRetry: boolean;
+  /** Set if the key is suspicious. */
+  readonly firstUse: FirstUse | undefined;
   readonly replacement: Replacement | undefined;
   /** As canonical JSON. */
   readonly request: string | undefined;
@@ -35,7 +41,11 @@ export interface TransactPlan {
 }
 
 /** Throws INVALID. */
-export function planOf(options: TransactOptions, { cluster, guards, defaultDeadlineMs }: ClientContext): TransactPlan {
+export function planOf(
+  options: TransactOptions,
+  { cluster, defaultDeadlineMs }: ClientContext,
+  submits: Pick<Submits, 'checkKey'>,
+): TransactPlan {
   const { type, header, key, replaces, request, deadlineMs, signal } = checkOptions(checkTransactionRecord(options));
   for (const field of FIELDS_OF_SUBMIT) {
     if (Reflect.get(options, field) !== undefined)
@@ -43,10 +53,10 @@ export function planOf(options: TransactOptions, { cluster, guards, defaultDeadl
   }
   if (Reflect.get(options, 'commitBefore') !== undefined)
     throw invalid('`commitBefore` is not an option of `transact`: call `decision.commitBefore(time)` in the function');
-  guards.checkOptions('transact', options);
-  guards.checkKey(key, 'write');
-  if (request !== undefined && key === undefined) guards.reportKeylessRequest(checkType(type));
+  checkOptionNames('transact', options);
+  if (request !== undefined && key === undefined) throw keylessError(`transact (type ${checkType(type)}) has a \`request\``);
   const partition = routed(options, cluster.partitions);
+  const firstUse = submits.checkKey({ key, partition });
   const submitted = submittedKey({ key, partition }, cluster.partitions);
   return {
     type: checkType(type),
@@ -54,7 +64,8 @@ export function planOf(options: TransactOptions, { cluster, guards, defaultDeadl
     partition: submitted?.partition ?? checkPartition(partition, cluster.partitions),
     key: submitted === undefined ? undefined : namedOf(submitted.handle),
     isRetry: isKeyHandle(key),
-    replacement: replaces === undefined ? undefined : checkReplaces(replaces, submitted, guards),
+    firstUse,
+    replacement: replaces === undefined ? undefined : checkReplaces(replaces, submitted),
     request: canonicalRequest(request),
     annotations: checkAnnotations(options, 'transact'),
     deadlineMs: checkDeadline(deadlineMs ?? defaultDeadlineMs),

@@ -316,7 +316,7 @@ export class Transact<T> {
   }
 
   async #commit(context: RunContext, decided: T): Promise<RunResult<T>> {
-    const { key, type, header, partition, annotations } = this.#plan;
+    const { key, type, header, partition, annotations, firstUse } = this.#plan;
     const isAnswerOnly = !context.hasWrites;
     const value = key === undefined ? decided : (answerOf(decided) as T);
     const record = (): string => recordOf({ request: digestOf(this.#plan), type: isAnswerOnly ? type : undefined, value });
@@ -341,7 +341,7 @@ export class Transact<T> {
           [ANNOTATIONS]: annotations,
           [PIPELINING]: pipelining,
         };
-        return this.#calls.submit(input, this.#options());
+        return this.#calls.submit(input, this.#options(), { firstUse });
       });
       return { value, receipt: await this.#time.waitFor(receipt) };
     } catch (error) {
@@ -441,6 +441,9 @@ export class Transact<T> {
     }
     const { place } = transaction;
     const receipt = receiptOf({ partition, offset, place, duplicate: true, durable: true, key: key ?? transaction.key }, transaction);
+    // Like a decline, a result without writes acknowledges no payment, so every call may have it.
+    const reused = transaction.type === ANSWER_TYPE ? undefined : this.#plan.firstUse?.maybeReuseError(receipt.key, receipt);
+    if (reused !== undefined) throw reused;
     return { value: first.value as T, receipt };
   }
 }

@@ -7,7 +7,7 @@ import type { Decision, TransactOptions, TransactResult } from '../api/api-trans
 import type { Payment, PaymentResult, Transfers, TransfersOptions } from '../api/api-transfers.ts';
 import { invalid, LedgerlineError } from '../api/errors.ts';
 import { checkRecord, shown } from '../input/arguments.ts';
-import { Guards } from '../input/guards.ts';
+import { checkOptionNames } from '../input/unknown-options.ts';
 import { encodeJson } from '../payload/json.ts';
 import { transactionId } from '../read/committed-transaction.ts';
 import type { LedgerReader } from '../read/ledger-reader.ts';
@@ -40,8 +40,9 @@ function isRefused(error: unknown): boolean {
   return error instanceof Refused || (LedgerlineError.is(error) && error.cause instanceof Refused);
 }
 
+/** Whether the key was used with other content. */
 function isKeyReused(error: unknown): boolean {
-  return LedgerlineError.is(error) && error.code === 'KEY_REUSED';
+  return LedgerlineError.is(error) && error.code === 'KEY_REUSED' && error.duplicate !== true;
 }
 
 /** For a client without recovery, whose next payment must not overtake this one. */
@@ -70,7 +71,6 @@ export class LedgerTransfers implements Transfers {
   readonly #ledger: TransferLedger;
   readonly #options: TransfersOptions;
   readonly #deadlineMs: number;
-  readonly #guards: Guards;
   /** Such a client only repeats the payments that it is given, in their original order, so it runs no recovery. */
   readonly #isReconciling: boolean;
   readonly #recovery: PaymentRecovery | undefined;
@@ -88,15 +88,13 @@ export class LedgerTransfers implements Transfers {
     ledger: TransferLedger,
     options: TransfersOptions,
     client: { readonly deadlineMs: number; readonly scanMs?: number; readonly isReconciling?: boolean | undefined },
-    guards = new Guards(),
   ) {
-    const { name, debit, credit, onStuck } = guards.checkOptions('transfers', checkRecord(options, 'the options'));
+    const { name, debit, credit, onStuck } = checkOptionNames('transfers', checkRecord(options, 'the options'));
     if (name !== undefined && !(typeof name === 'string' && NAME.test(name)))
       throw invalid(`name: expected 1 to 40 characters of [a-z0-9_], found ${shown(name)}`);
     for (const [field, post] of Object.entries({ debit, credit, onStuck: onStuck ?? credit }))
       if (typeof post !== 'function') throw invalid(`${field}: expected a function, found ${shown(post)}`);
     this.#ledger = ledger;
-    this.#guards = guards;
     this.#options = { name, debit, credit, onStuck };
     this.#prefix = name === undefined ? 'ledgerline/transfer' : `ledgerline/transfer-${name}`;
     this.#deadlineMs = client.deadlineMs;
@@ -115,7 +113,7 @@ export class LedgerTransfers implements Transfers {
 
   async pay(payment: Payment, options: CallOptions = {}): Promise<PaymentResult> {
     const requested = checkPayment(payment, (field, reason) => this.#warnOmitted(field, reason));
-    const limits = this.#limits(this.#guards.checkOptions('transfers.pay', options));
+    const limits = this.#limits(checkOptionNames('transfers.pay', options));
     const record = this.#recordOf(requested);
     this.#own.add(record);
     try {

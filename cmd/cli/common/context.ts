@@ -62,7 +62,11 @@ export function workContextOf(context: Context, render = rendererOf({}, context)
 }
 
 /** Reads the settings, connects, runs `body`, and always closes the connection. */
-export async function withClient<T>(context: Context, flags: ClientFlags, body: (client: ClientContext) => Promise<T>): Promise<T> {
+export async function withClient<T>(
+  context: Context,
+  flags: ClientFlags & { readonly connectOptions?: object },
+  body: (client: ClientContext) => Promise<T>,
+): Promise<T> {
   const settings = await clientSettings(flags, context.env);
   const render = new Renderer(settings.output, context.streams);
   const { Ledgerline } = await import('@ledgerline/client');
@@ -72,6 +76,7 @@ export async function withClient<T>(context: Context, flags: ClientFlags, body: 
     defaultDeadlineMs: settings.timeoutMs,
     tls: settings.tls,
     reconcile: flags.reconcile,
+    ...flags.connectOptions,
   });
   const client = { ...context, settings, render, ledger, writes: context.writes ?? new SentWrites() };
   if (context.withoutPartition !== undefined) await checkNoneOmitted(ledger, context.withoutPartition, context.signal);

@@ -1,5 +1,6 @@
 // Connects the importer to the cluster and to the terminal.
 
+import { REPEATS_KEYS } from '@ledgerline/client/internal';
 import type { ImportClient, ImportReporter } from '../../import/records/import-client.ts';
 import type { ClientFlags } from '../common/client-settings.ts';
 import { type Context, withClient } from '../common/context.ts';
@@ -16,7 +17,7 @@ export function withImportClient<T>(
   flags: ClientFlags,
   body: (client: ImportClient, render: Renderer) => Promise<T>,
 ): Promise<T> {
-  return withClient(context, flags, ({ ledger, signal, writes, ask, render }) =>
+  return withClient(context, { ...flags, connectOptions: { [REPEATS_KEYS]: true } }, ({ ledger, signal, writes, ask, render }) =>
     body({ ledger, signal, writes, ask, ...reporterOf(render, context) }, render),
   );
 }

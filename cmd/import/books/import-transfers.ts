@@ -3,6 +3,8 @@
 
 import { LedgerlineError } from '@ledgerline/client';
 import { CommandError, EXIT } from '../../shared/exit.ts';
+import type { BadLine } from '../formats/import-records.ts';
+import { AbsentIds } from '../records/absent-ids.ts';
 import type { ImportClient } from '../records/import-client.ts';
 import { isScoped } from './grant-probe.ts';
 import { openAccounts, probeAccounts } from './import-accounts.ts';
@@ -26,7 +28,11 @@ const POSITION_HINT =
 export async function checkTransfers(file: RowFile, settings: RowSettings, client: ImportClient): Promise<CheckedFile> {
   const reversed = new ReversedRows();
   const groups = settings.kind === 'postings' ? await surveyPostings(file) : undefined;
-  const pass = groups === undefined ? transfersOf : (view: RowFile) => postedTransfers(view, groups);
+  const pass = (view: RowFile) =>
+    withoutAbsentIds(
+      groups === undefined ? transfersOf(view) : postedTransfers(view, groups),
+      new AbsentIds(client, file.accounts.partition),
+    );
   const unopened = settings.opensAccounts ? await missingAccounts(file) : [];
   const options = { client, type: settings.type, force: settings.force };
   const predicted = new PredictedDeclines(file, options);
@@ -57,6 +63,19 @@ export async function checkTransfers(file: RowFile, settings: RowSettings, clien
     });
   };
   return { check: { ...check, mismatched: check.mismatched + declinedRefunds }, send };
+}
+
+type Page = readonly (FileTransfer | BadLine)[];
+
+async function* withoutAbsentIds(pages: AsyncIterable<Page>, ids: AbsentIds): AsyncGenerator<Page> {
+  for await (const page of pages) {
+    const items = [...page];
+    for (const [at, item] of page.entries()) {
+      const reason = item.kind === 'row' && ids.concerns(item.key) ? await ids.reasonOf(item.key) : undefined;
+      if (reason !== undefined) items[at] = { kind: 'bad', line: item.line, reason };
+    }
+    yield items;
+  }
 }
 
 /**

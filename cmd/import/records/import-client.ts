@@ -9,6 +9,7 @@ export interface ImportReporter {
 }
 
 export interface ImportClient extends ImportReporter {
+  /** Connected with `REPEATS_KEYS`: see absent-ids.ts. */
   readonly ledger: Ledgerline;
   readonly signal: AbortSignal;
   /** Lets the caller report the outcome of an import that fails or is interrupted. */

@@ -3,6 +3,7 @@
 import { type CommittedTransaction, LedgerlineError, type SubmitReceipt, type TransactionInput } from '@ledgerline/client';
 import { CommandError, describeError, EXIT } from '../../shared/exit.ts';
 import type { BadLine, ImportLine, ImportRecord } from '../formats/import-records.ts';
+import { AbsentIds } from './absent-ids.ts';
 import { earlierKeys, KeyClaims } from './earlier-keys.ts';
 import type { ImportClient } from './import-client.ts';
 import { withoutPadding } from './import-key.ts';
@@ -45,6 +46,7 @@ export class Importer {
   readonly #plan: ImportPlan;
   readonly #context: ImporterContext;
   readonly #claims: KeyClaims;
+  readonly #absentIds: AbsentIds;
   readonly #inFlight = new Set<Promise<void>>();
   readonly #keysInFlight = new Set<string>();
   /**
@@ -58,6 +60,7 @@ export class Importer {
     this.#plan = plan;
     this.#context = context;
     this.#claims = new KeyClaims(plan, context.counts);
+    this.#absentIds = new AbsentIds(context.client, plan.partition);
   }
 
   async run(records: AsyncIterable<readonly ImportLine[]>): Promise<void> {
@@ -108,6 +111,8 @@ export class Importer {
       return;
     }
     const key = String(input.key);
+    const reason = this.#absentIds.concerns(key) ? await this.#absentIds.reasonOf(key) : undefined;
+    if (reason !== undefined) return this.#handleBad(item.line, { reason });
     const { transactionBytesMax, locksMax } = this.#context.client.ledger.limits;
     const isNearLimits =
       item.data.length > transactionBytesMax * SEND_ALONE_FRACTION || (input.locks?.length ?? 0) > locksMax * SEND_ALONE_FRACTION;

@@ -12,7 +12,7 @@ for (const role of ['admin', 'scoped'] as const) {
     await using admin = await Ledgerline.connect(cluster.url);
     await funded({ 'wallets:alice': 100_00n, 'network:other': 0n, suspense: 0n })(admin.accounts());
     await admin.accounts().grant({ key: 'grant', name: 'cards', keyPrefix: PREFIX, ...documentedRights().get('card-authorisation.md') });
-    await using ledger = await Ledgerline.connect(cluster.url, { strict: 3, onBehalfOf: { name: 'cards', role } });
+    await using ledger = await Ledgerline.connect(cluster.url, { onBehalfOf: { name: 'cards', role } });
     const compact = (key: string) =>
       until(`${key} is compacted`, async () => {
         for (let at = 0; at < 20; at++) await admin.submit({ type: 'filler', data: 'v'.repeat(50_000) });

@@ -17,7 +17,7 @@ type Call = (ledger: Ledgerline, call: { id: string; user: string }) => Promise<
 /** Makes every call, and then repeats it, which must have the same result. Returns the number of successes. */
 async function callThroughKill(context: TestContext, setUp: (ledger: Ledgerline) => Promise<unknown>, call: Call) {
   const cluster = await startCluster(context);
-  const connect = () => Ledgerline.connect(cluster.url, { strict: 3, deadlineMs: 60_000 });
+  const connect = () => Ledgerline.connect(cluster.url, { deadlineMs: 60_000 });
   const clients = [await connect(), await connect()] as const;
   context.after(() => Promise.all(clients.map((client) => client.close())));
   await setUp(clients[0]);

@@ -80,7 +80,7 @@ for (const { page, scenario, role, partitions } of PAGES) {
     }
 
     await using reference = await memoryLedger({ partitions: partitions.length, startTime: SET_UP_AT });
-    await using typed = await Ledgerline.connect(reference.url, partitions.length > 1 ? { types, strict: 3 } : { strict: 3 });
+    await using typed = await Ledgerline.connect(reference.url, partitions.length > 1 ? { types } : {});
     await scenario.setUp(reference.ledger.accounts());
     await reference.clock.advance(RUN_AT - SET_UP_AT);
     const result = await scenario.run(typed as unknown as Ledgerline, context, prefix);

@@ -101,7 +101,7 @@ function recipe(page: string) {
     import { Ledgerline } from '@ledgerline/client';
     import { types } from '../../../client-sdk/examples/recipes/between-partitions.js';
     import { SCENARIOS } from '../../support/recipe-scenarios.js';
-    const ledger = await Ledgerline.connect(process.env.LEDGERLINE_URL, { strict: 3, ${isSaga ? 'types' : ''} });
+    const ledger = await Ledgerline.connect(process.env.LEDGERLINE_URL, { ${isSaga ? 'types' : ''} });
     for (let runs = ${isSaga ? 2 : 1}; runs > 0; runs--) console.log(await SCENARIOS['${page}'].run(ledger));
     await ledger.close();`;
   return { code, partitions: isSaga ? [1, 2] : [1], setUp: (ledger: Ledgerline) => setUp(ledger.accounts()) };
@@ -157,7 +157,7 @@ test("the SDK's checkpoint loop applies each transaction once if it is killed be
     const code = `
       import { existsSync, readFileSync, writeFileSync } from 'node:fs';
       import { Ledgerline } from '@ledgerline/client';
-      const ledger = await Ledgerline.connect('${testing.url}', { strict: 3 });
+      const ledger = await Ledgerline.connect('${testing.url}');
       const path = ${JSON.stringify(path)};
       const { stored, offsets } = existsSync(path) ? JSON.parse(readFileSync(path)) : { offsets: [] };
       const database = { apply(transactions, place) {

@@ -1,7 +1,9 @@
 // `ledgerline reconcile --apply` with exclusions: where it stops, and what it changes in the later transactions.
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Decision, Ledgerline, Posting } from '@ledgerline/client';
+import { generatedKey } from '../../support/generated-key.ts';
 import { buy, excluding, expiryOf, fund, resultsOf, startSite } from '../../support/lost-site.ts';
 import { connectTo, type Report, reconcile } from '../../support/reconciliation.ts';
 
@@ -122,7 +124,12 @@ test('a transaction that only its service can repeat stops the pass, and is the 
   const close = (key: string, before: string) => site.accounts.closePeriod({ key, before: new Date(before) });
   await close('mistake', '2021-01-01');
   await close('intended', '2020-01-01');
-  await assert.rejects(site.ledger.begin({ type: 'tip' }).transfer({ from: 'ann', to: 'bob', amount: 1n }).commit());
+  await assert.rejects(
+    site.ledger
+      .begin({ type: 'tip', key: await generatedKey(site.ledger) })
+      .transfer({ from: 'ann', to: 'bob', amount: 1n })
+      .commit(),
+  );
   await site.accounts.transfer(fund('later', 'ann', 1n));
   const args = [(await site.lose()).source, '--exclude', '1:mistake'];
   const report = await site.replay(...args);

@@ -1,11 +1,13 @@
 // `ledgerline reconcile --apply` on single nodes: generated keys, two restores in a row, who may replay, and the money
 // of the pause that the source lacks.
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { SubmitReceipt } from '@ledgerline/client';
 import { issue } from '../../../cmd/shared/authority.ts';
 import { tlsFilesOf } from '../../../cmd/testkit/dev-tls.ts';
 import { DEFAULT_CLUSTER_LIMITS } from '../../../consensus/vocabulary/limits.ts';
+import { generatedKey } from '../../support/generated-key.ts';
 import { asset, buy, excluding, expiryOf, fund, nameOf, resultsOf, startSite, sweep } from '../../support/lost-site.ts';
 import { needs } from '../../support/prerequisites.ts';
 import { commandInProcess, variablesFor } from '../../support/processes.ts';
@@ -70,7 +72,7 @@ test(
   async (context) => {
     const site = await startSite(context, { limits: { ...DEFAULT_CLUSTER_LIMITS, recentKeys: 1_024 } });
     const declined = await site.ledger
-      .begin({ type: 'tip' })
+      .begin({ type: 'tip', key: await generatedKey(site.ledger) })
       .transfer({ from: 'ann', to: 'bob', amount: 1n })
       .commit()
       .then(

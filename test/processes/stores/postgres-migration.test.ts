@@ -32,7 +32,7 @@ async function setUp(context: TestContext) {
   await pool.query(`${SCHEMA}
     INSERT INTO accounts VALUES ('bank', 'EUR/2', NULL, 'open'), ('alice', 'EUR/2', -500, 'open'), ('bob', 'EUR/2', 0, 'frozen'),
       ('former', 'EUR/2', 0, 'closed'), ('unused', 'JPY/0', 0, 'open')`);
-  const testing = await memoryLedger({ strict: 3 });
+  const testing = await memoryLedger();
   context.after(() => testing.close());
   const accounts = testing.ledger.accounts();
   return {
@@ -144,7 +144,7 @@ describe('recipe: migrating from PostgreSQL', { skip: needs('PostgreSQL') }, () 
     await blocker.query('SELECT FROM migration_queue FOR UPDATE');
     const program = `
       const [{ Ledgerline }, pg, { copy }] = await Promise.all(['@ledgerline/client', 'pg', '${RECIPE}'].map((name) => import(name)));
-      const ledger = await Ledgerline.connect('${testing.url}', { strict: 3 });
+      const ledger = await Ledgerline.connect('${testing.url}');
       await copy(new pg.default.Pool(${JSON.stringify({ ...postgres.address, database })}), ledger.accounts());`;
     const copier = spawn(process.execPath, ['--input-type=module', '-e', program], { stdio: 'inherit' });
     context.after(() => copier.kill('SIGKILL'));

@@ -73,7 +73,7 @@ test('the PostgreSQL example of views.md counts each payment once, although it i
       const result = query.apply(this, args);
       return result?.finally?.(() => kill('after')) ?? result;
     };
-    const ledger = await Ledgerline.connect(url, { strict: 2 });
+    const ledger = await Ledgerline.connect(url);
     ${example}
     console.log((await credits.read((db) => db.query('SELECT sum(cents) FROM credits'), { deadlineMs: 60_000 })).rows[0].sum);`;
   const env = { ...process.env, DATABASE_URL: `postgres://postgres@/postgres?host=${host}` };

@@ -47,13 +47,13 @@ async function business({ checkout, pay, refund }: Recipes, orders: Ledgerline, 
 
 /** `orders` and `payments` are the new instances, which have only the documented rights. */
 async function legacyLedger(context: TestContext, role: 'writer' | 'scoped') {
-  const testing = await memoryLedger({ strict: 3 });
+  const testing = await memoryLedger();
   const clients: Ledgerline[] = [];
   context.after(() => Promise.all(clients.map((client) => client.close())).then(() => testing.close()));
   const admin = testing.ledger.accounts();
   const connect = async (name: string, as = role, rights = documentedRights().get(name)) => {
     if (as === 'scoped') await admin.grant({ key: name, name, keyPrefix: PREFIX, ...rights });
-    const client = await Ledgerline.connect(testing.url, { strict: 3, onBehalfOf: { name, role: as } });
+    const client = await Ledgerline.connect(testing.url, { onBehalfOf: { name, role: as } });
     clients.push(client);
     return client;
   };
@@ -182,7 +182,7 @@ test('the migration reports a payment that a reversal has already overpaid', asy
 });
 
 test("a card keeps the day's limit, its holds and the results of its messages", async () => {
-  await using testing = await memoryLedger({ strict: 3, startTime: RUN_AT });
+  await using testing = await memoryLedger({ startTime: RUN_AT });
   const accounts = testing.ledger.accounts();
   await funded({ 'wallets:alice': 500_00n, 'network:other': 0n })(accounts);
   const message = { user: 'alice', amount: 20_00n, at: new Date(RUN_AT), dailyLimit: 80_00n, allowsPartial: true };
@@ -203,7 +203,7 @@ test("a card keeps the day's limit, its holds and the results of its messages", 
 });
 
 test('the example service repeats its results, captures an earlier hold, and refuses a refunded payment', async () => {
-  await using testing = await memoryLedger({ strict: 3 });
+  await using testing = await memoryLedger();
   const terms = { from: 'ann', to: 'ben', cents: 10_00n };
   for (const { openPayments } of [await legacyExample<typeof service>('payment-service/payments'), service]) {
     const payments = await openPayments(testing.ledger);
@@ -220,7 +220,7 @@ test('the example service repeats its results, captures an earlier hold, and ref
 });
 
 test('a legacy instance of the example service cannot repeat the refund of a new one', async () => {
-  await using testing = await memoryLedger({ strict: 3 });
+  await using testing = await memoryLedger();
   const old = await (await legacyExample<typeof service>('payment-service/payments')).openPayments(testing.ledger);
   for (const to of ['ann', 'ben']) await old.deposit(to, { to, cents: 100_00n });
   for (const key of ['p1', 'p2']) await old.pay(key, { from: 'ann', to: 'ben', cents: 10_00n });
@@ -245,8 +245,8 @@ test('an import warns that the markers are lost, and they can be recreated', asy
 });
 
 test("a writer can authorise a card, but only an admin can change the card's limit", async () => {
-  await using testing = await memoryLedger({ strict: 3, startTime: RUN_AT });
-  await using writer = await Ledgerline.connect(testing.url, { strict: 3, onBehalfOf: { name: 'cards', role: 'writer' } });
+  await using testing = await memoryLedger({ startTime: RUN_AT });
+  await using writer = await Ledgerline.connect(testing.url, { onBehalfOf: { name: 'cards', role: 'writer' } });
   await funded({ 'wallets:alice': 500_00n, 'network:other': 0n })(testing.ledger.accounts());
   const message = { id: 'a1', user: 'alice', amount: 100_00n, at: new Date(RUN_AT), dailyLimit: 80_00n, allowsPartial: true };
   assert.equal(await cards.authorise(writer.accounts(), message), 80_00n);

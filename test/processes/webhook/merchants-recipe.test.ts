@@ -19,7 +19,7 @@ let postgres: TestPostgres;
 async function setUp(context: TestContext) {
   const scope = new Cleanups();
   context.after(() => scope.run());
-  const [testing, db] = [await memoryLedger({ strict: 3 }), await MirrorDatabase.create(postgres)];
+  const [testing, db] = [await memoryLedger(), await MirrorDatabase.create(postgres)];
   scope.after(() => testing.close());
   const accounts = testing.ledger.accounts();
   await accounts.open([from, 'sellers:ann', 'sellers:ben', 'sellers:cy', 'fees'].map((id) => ({ id, asset: 'EUR/2', min: null })));

@@ -49,6 +49,8 @@ const OPERATOR_METHODS = new Set(
 );
 const OPERATOR_SECTION = 'Operator methods';
 const DEPRECATED_SECTION = 'Deprecated names';
+/** Only the changelog mentions these. */
+const RETIRED_OPTIONS = 'RetiredOptions';
 
 /** A type with this many methods starts with an index of them. */
 const INDEXED_METHODS_MIN = 5;
@@ -113,7 +115,7 @@ function publicEntries(root: string): Entry[] {
   for (const { file, nodes } of entries.values()) {
     const shown = nodes.flatMap((node) => (node.type === 'ClassDeclaration' ? membersOf(node) : [node]));
     for (const used of shown.flatMap((node) => file.references(node)))
-      if (!entries.has(used.name)) entries.set(used.name, { ...used, module: undefined });
+      if (!entries.has(used.name) && used.name !== RETIRED_OPTIONS) entries.set(used.name, { ...used, module: undefined });
   }
   return [...entries.values()];
 }
@@ -134,7 +136,8 @@ function isMethod(member: Node): boolean {
 }
 
 function parentsOf(node: Node): readonly Node[] {
-  return node.type === 'TSInterfaceDeclaration' ? (node.extends ?? []) : [];
+  const parents = node.type === 'TSInterfaceDeclaration' ? (node.extends ?? []) : [];
+  return parents.filter(({ expression }) => !('name' in expression && expression.name === RETIRED_OPTIONS));
 }
 
 function headingOf({ name, nodes }: Declaration): string {

@@ -36,7 +36,7 @@ async function run(code: string | undefined, variables: Record<string, unknown>)
 const balancesOf = async (ledger: Ledgerline, ...ids: string[]) => (await ledger.accounts().get(ids)).map((account) => account?.balance);
 
 test('the examples of docs/concepts.md pay and ship once, although they run twice', async () => {
-  await using testing = await memoryLedger({ strict: 3 });
+  await using testing = await memoryLedger();
   const { ledger } = testing;
   const examples = examplesOf('concepts.md', 2);
   // The README and the tutorial leave money in these accounts.
@@ -46,13 +46,13 @@ test('the examples of docs/concepts.md pay and ship once, although they run twic
 });
 
 test("the README's example of the log prints what it shows", async () => {
-  await using testing = await memoryLedger({ strict: 3 });
+  await using testing = await memoryLedger();
   await run(/```js\n(.*?)```/s.exec(readPage('README.md#use-the-log-by-itself'))?.[1], { ledger: testing.ledger, memoryStore });
 });
 
 test('the examples of docs/retries.md pay once despite a lost response', async (context) => {
   useSteadyTime(context);
-  await using testing = await memoryLedger({ strict: 3 });
+  await using testing = await memoryLedger();
   const { ledger } = testing;
   await funded({ alice: 5000n, shop: 0n })(ledger.accounts());
   for (const code of examplesOf('retries.md', 3)) await run(code, { testing, ledger, Ledgerline });
@@ -60,7 +60,7 @@ test('the examples of docs/retries.md pay once despite a lost response', async (
 });
 
 test('`transaction`, `resolve` and `lookup` report each kind of key as docs/retries.md states', async () => {
-  await using testing = await memoryLedger({ strict: 3 });
+  await using testing = await memoryLedger();
   const { ledger } = testing;
   const accounts = ledger.accounts();
   await funded({ alice: 1n, shop: 0n })(accounts);
@@ -78,7 +78,7 @@ test('`transaction`, `resolve` and `lookup` report each kind of key as docs/retr
 });
 
 test('the examples of docs/accounts.md open, close, split and sweep', async () => {
-  await using testing = await memoryLedger({ strict: 3 });
+  await using testing = await memoryLedger();
   const { ledger } = testing;
   const accounts = ledger.accounts();
   const [opening, ...others] = examplesOf('accounts.md', 5).slice(0, -1);
@@ -92,7 +92,7 @@ test('the examples of docs/accounts.md open, close, split and sweep', async () =
 });
 
 test('"Was it paid?" ships only while money has moved and has not been returned', async () => {
-  await using testing = await memoryLedger({ strict: 3 });
+  await using testing = await memoryLedger();
   const accounts = testing.ledger.accounts();
   await funded({ ann: 200n, empty: 0n, shop: 0n })(accounts);
   const leg = { from: 'ann', to: 'shop', amount: 50n };
@@ -112,7 +112,7 @@ test('"Was it paid?" ships only while money has moved and has not been returned'
 });
 
 test('the examples of docs/holds.md capture a part of one hold, and clear a released one', async () => {
-  await using testing = await memoryLedger({ strict: 3 });
+  await using testing = await memoryLedger();
   const accounts = testing.ledger.accounts();
   await funded({ 'users:alice': 2500n, shop: 0n })(accounts);
   await accounts.hold({ key: 'auth-8', from: 'users:alice', to: 'shop', amount: 2000n });
@@ -159,14 +159,14 @@ for (const [name, examples] of Object.entries({
   'the tutorial and the examples of concepts and refunds work in reverse order': PASTED.toReversed(),
 }))
   test(name, async () => {
-    await using testing = await memoryLedger({ strict: 3 });
+    await using testing = await memoryLedger();
     for (const paste of examples) await paste(testing);
   });
 
 test('the examples of docs/grants.md give each caller the stated rights', async () => {
-  await using testing = await memoryLedger({ strict: 3 });
+  await using testing = await memoryLedger();
   const { ledger } = testing;
-  const as = (name: string) => Ledgerline.connect(testing.url, { strict: 3, onBehalfOf: { name, role: 'scoped' } });
+  const as = (name: string) => Ledgerline.connect(testing.url, { onBehalfOf: { name, role: 'scoped' } });
   await funded({ 'wallets:7': 1000n, network: 0n })(ledger.accounts());
   await using cards = await as('cards');
   for (const code of examplesOf('grants.md', 3)) await run(code, { ledger, accounts: cards.accounts() });

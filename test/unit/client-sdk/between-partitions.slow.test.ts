@@ -12,7 +12,7 @@ import { until } from '../../support/processes.ts';
 let testing: MemoryLedger<typeof types>;
 
 before(async () => {
-  testing = await memoryLedger({ types, partitions: 2, strict: 3 });
+  testing = await memoryLedger({ types, partitions: 2 });
   await openClearing(testing.ledger, 'EUR/2');
   for (const partition of [1, 2]) await testing.ledger.accounts({ partition }).open({ id: 'bank', asset: 'EUR/2', min: null });
 });
@@ -37,7 +37,7 @@ async function prepare(id: string, { fromPartition = 1, toPartition = 2 } = {}) 
 
 /** Runs a consumer of new debits, calls `start`, and crashes the consumer before or after its `write`th write. */
 async function crashAt(point: { readonly write: number; readonly isCommitted: boolean }, start: () => Promise<void>): Promise<void> {
-  const ledger = await Ledgerline.connect(testing.url, { strict: 3, types });
+  const ledger = await Ledgerline.connect(testing.url, { types });
   const crashed = new AbortController();
   const [accounts, consume] = [ledger.accounts.bind(ledger), ledger.consume.bind(ledger)];
   let writes = 0;
@@ -148,7 +148,7 @@ test('a payment without funds, to an unknown partition or to a clearing account 
 test('a payload that the key and the leg do not confirm pays nothing, and does not block the payment with its id', async (context) => {
   const logged = context.mock.method(console, 'error', () => {});
   await using other = await memoryLedger({ partitions: 2 });
-  await using ledger = await Ledgerline.connect(other.url, { strict: 3, types });
+  await using ledger = await Ledgerline.connect(other.url, { types });
   await openClearing(ledger, 'EUR/2');
   const [first, second] = [other.ledger.accounts({ partition: 1 }), other.ledger.accounts({ partition: 2 })];
   for (const accounts of [first, second]) await accounts.open(['a', 'b', 'c'].map((id) => ({ id, asset: 'EUR/2', min: null })));

@@ -20,7 +20,7 @@ function memoryKeys(): KeyStore {
 
 /** Two people with 100.00 each. */
 async function shop(context: TestContext) {
-  const testing = await memoryLedger({ strict: 3 });
+  const testing = await memoryLedger();
   context.after(() => testing.close());
   const { ledger } = testing;
   const accounts = ledger.accounts();

@@ -42,12 +42,13 @@ test('`resolve` refuses an error that has lost its key or partition, and writes 
   assert.deepEqual([await ledger.committedOffset(), await ledger.committedOffset({ partition: 2 })], [0, offset]);
 });
 
-test('the unparsed JSON of a key causes a warning', async ({ mock }) => {
+test('a retry under the unparsed JSON of a key is refused', async () => {
   await using memory = await memoryLedger();
   const { key } = await memory.ledger.submit({ ...PAYMENT, key: 'paid', partition: 1 });
-  const emitted = mock.method(process, 'emitWarning', () => undefined);
-  await memory.ledger.lookup(JSON.stringify(key));
-  assert.match(emitted.mock.calls.map((call) => call.arguments[0]).join(), /is the JSON of another key/);
+  await assert.rejects(memory.ledger.submit({ ...PAYMENT, key: JSON.stringify(key) }), {
+    outcome: 'unknown',
+    message: /JSON of another key/,
+  });
 });
 
 test('`instanceof` recognizes the errors of another copy of the package, and nothing else', () => {

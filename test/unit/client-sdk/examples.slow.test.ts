@@ -18,13 +18,12 @@ const ROOT = join(import.meta.dirname, '../../../..');
 /** The example of api-transfers.ts, relative to the examples. Its deprecated API excludes it from them. */
 const SAGA_PROGRAM = '../../test/unit/client-sdk/transfers/saga-program';
 
-test('the tutorial and every example use strict level 3, and can connect while one node is down', () => {
+test('the tutorial and every example can connect while one node is down', () => {
   const examples = readdirSync(join(ROOT, 'client-sdk/examples'), { recursive: true }).map((name) => `client-sdk/examples/${name}`);
   for (const path of ['docs/first-service.md', ...examples.filter((name) => name.endsWith('.ts'))]) {
     const source = readFileSync(join(ROOT, path), 'utf8');
     if (!source.includes('Ledgerline.connect(')) continue;
     assert.ok(source.includes('ledgerline://127.0.0.1:7401,127.0.0.1:7402'), `${path} lists two nodes`);
-    assert.ok(source.includes('strict: 3'), `${path} uses level 3`);
   }
 });
 

@@ -9,7 +9,7 @@ import { topUp } from '../../../client-sdk/examples/recipes/wallet-top-up.ts';
 import { bankOf, PAY } from './accounts/bank.ts';
 
 test('the recipes skip a void attempt, and post nothing twice', async (t) => {
-  const { ledger, accounts } = await bankOf(t, { strict: 3 });
+  const { ledger, accounts } = await bankOf(t);
   await accounts.open(['provider', 'to-return', 'suspense', 'network:other', 'fees'].map((id) => ({ id, asset: 'EUR/2', min: null })));
   const message = { id: '7', user: 'ann', merchant: 'shop', amount: 5n };
   const { amount } = message;
@@ -34,7 +34,7 @@ test('the recipes skip a void attempt, and post nothing twice', async (t) => {
 });
 
 test('a refund whose first attempt is void is made once, and only after the hold has ended', async (t) => {
-  const { ledger, accounts } = await bankOf(t, { strict: 3 });
+  const { ledger, accounts } = await bankOf(t);
   const [hold, refund] = ['sale:s', { id: '7', sale: 's' }];
   const sale = ledger.begin({ type: 'sale.v1', key: hold }).transfer(PAY);
   await sale.hold({ id: hold, from: PAY.to, to: 'bank', amount: PAY.amount }).commit();

@@ -11,7 +11,7 @@ const [user, WALLET] = ['alice', 'wallets:alice'];
 
 /** Alice had 1000.00, and has bought shoes for 30.00. Her daily limit is 80.00. */
 async function afterPurchase(context: TestContext) {
-  const testing = await memoryLedger({ strict: 3, startTime: RUN_AT });
+  const testing = await memoryLedger({ startTime: RUN_AT });
   context.after(() => testing.close());
   const { ledger, clock } = testing;
   const accounts = ledger.accounts();

@@ -9,7 +9,7 @@ const FUNDING = { id: 'f1', order: 'o1', buyer: 'alice', amount: 50_00n };
 
 /** Alice has paid all of her 50.00 for the order o1, and Bob all of his 70.00 for o2. */
 async function start(context: TestContext) {
-  const testing = await memoryLedger({ strict: 3 });
+  const testing = await memoryLedger();
   context.after(() => testing.close());
   const { ledger } = testing;
   const accounts = ledger.accounts();

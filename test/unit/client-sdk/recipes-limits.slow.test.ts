@@ -20,7 +20,7 @@ const MONTHLY: Limit = { owner: 'alice', period: 'month', amount: 15_00n };
 
 /** Alice and Bob have 100.00 each, at noon on the last day but one of a year. `limits` is the default of a payment. */
 async function start(context: TestContext, limits = [DAILY]) {
-  const testing = await memoryLedger({ strict: 3, startTime: Date.parse('2026-12-30T12:00Z') });
+  const testing = await memoryLedger({ startTime: Date.parse('2026-12-30T12:00Z') });
   context.after(() => testing.close());
   const { ledger, clock } = testing;
   const accounts = ledger.accounts();

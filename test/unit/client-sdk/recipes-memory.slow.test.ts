@@ -111,7 +111,7 @@ const RECIPES: Readonly<Record<string, Day>> = {
 async function growthOf(page: string, run: Day): Promise<number> {
   const isSaga = page === 'between-partitions.md';
   await using testing = await memoryLedger({ partitions: isSaga ? 2 : 1, startTime: SET_UP_AT });
-  await using typed = await Ledgerline.connect(testing.url, isSaga ? { types: remittances.types, strict: 3 } : { strict: 3 });
+  await using typed = await Ledgerline.connect(testing.url, isSaga ? { types: remittances.types } : {});
   const ledger = typed as unknown as Ledgerline;
   await SCENARIOS[page]?.setUp(testing.ledger.accounts());
   if (isSaga) await funded({ carol: 0n, 'clearing:1': 100_00n })(testing.ledger.accounts({ partition: 2 }));

@@ -35,7 +35,7 @@ interface Scenario {
 
 /** A ledger with these accounts, each of which has FUNDS. Ids that end in JPY hold yen, and all others euros. */
 async function ledgerWith(context: TestContext, funded: readonly string[]) {
-  const testing = await memoryLedger({ strict: 3 });
+  const testing = await memoryLedger();
   context.after(() => testing.close());
   const { ledger } = testing;
   const accounts = ledger.accounts();

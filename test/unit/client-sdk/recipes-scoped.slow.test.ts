@@ -12,8 +12,8 @@ for (const [page, rights] of documentedRights()) {
     const { setUp, run } = SCENARIOS[page] ?? assert.fail(page);
     const results = [];
     for (const role of ['admin', 'scoped'] as const) {
-      await using testing = await memoryLedger({ strict: 3, startTime: SET_UP_AT });
-      await using ledger = await Ledgerline.connect(testing.url, { strict: 3, onBehalfOf: { name: 'service', role } });
+      await using testing = await memoryLedger({ startTime: SET_UP_AT });
+      await using ledger = await Ledgerline.connect(testing.url, { onBehalfOf: { name: 'service', role } });
       await testing.ledger.accounts().grant({ key: 'grant', name: 'service', keyPrefix: PREFIX, ...rights });
       await setUp(testing.ledger.accounts());
       await testing.clock.advance(RUN_AT - SET_UP_AT);

@@ -22,7 +22,7 @@ const DAY_MS = 24 * 3_600_000;
 
 /** A ledger with these accounts and balances. Ids that end in JPY hold yen, and all others euros. */
 async function ledgerWith(context: TestContext, funds: Record<string, bigint>) {
-  const testing = await memoryLedger({ strict: 3 });
+  const testing = await memoryLedger();
   context.after(() => testing.close());
   const { ledger } = testing;
   const accounts = ledger.accounts();
@@ -213,7 +213,7 @@ describe('recipe: card authorisation', () => {
 
   test('a writer can authorise, adjust and cancel, but not clear, charge back or close', async (context) => {
     const { testing, message } = await card(context);
-    await using ledger = await Ledgerline.connect(testing.url, { strict: 3, onBehalfOf: { name: 'cards', role: 'writer' } });
+    await using ledger = await Ledgerline.connect(testing.url, { onBehalfOf: { name: 'cards', role: 'writer' } });
     const accounts = ledger.accounts();
     const debit = { id: 'a1', user: 'alice', amount: 10_00n };
     assert.equal(await authorise(accounts, { ...message, ...debit }), 10_00n);
@@ -493,7 +493,7 @@ describe('recipe: month-end close', () => {
   const onTime = { account: 'merchants:ann', isLate: false };
 
   async function february(context: TestContext) {
-    const testing = await memoryLedger({ strict: 3, startTime: new Date('2026-02-02') });
+    const testing = await memoryLedger({ startTime: new Date('2026-02-02') });
     context.after(() => testing.close());
     const accounts = testing.ledger.accounts();
     await accounts.open(['bank', 'suspense', 'merchants:ann'].map((id) => ({ id, asset: 'EUR/2', min: id === 'bank' ? null : 0n })));

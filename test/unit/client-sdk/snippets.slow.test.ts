@@ -13,7 +13,7 @@ import { runSnippet } from '../../support/snippet.ts';
 const GUIDE = 'docs/node-sdk.md';
 
 test('the bookkeeping examples find a payment by its tag, close January, and report its movements', async () => {
-  await using testing = await memoryLedger({ strict: 3, startTime: new Date('2026-03-01') });
+  await using testing = await memoryLedger({ startTime: new Date('2026-03-01') });
   const accounts = testing.ledger.accounts();
   await funded({ 'users:alice': 5000n, shop: 0n })(accounts);
   const printed: unknown[][] = [];
@@ -30,7 +30,7 @@ test('the bookkeeping examples find a payment by its tag, close January, and rep
 
 test('the example of a commit deadline accepts an offer only before it expires', async () => {
   for (const [expected, remainingMs] of Object.entries({ accepted: 3_600_000, expired: -3_600_000 })) {
-    await using testing = await memoryLedger({ strict: 3 });
+    await using testing = await memoryLedger();
     const { ledger, clock } = testing;
     await ledger.submit({ type: 'offer.v1', deltas: [{ put: 'offer/17', value: `${clock.now() + remainingMs}` }] });
     const code = blockIn(`${GUIDE}#cluster-time-and-commit-deadlines`, 'ts');
@@ -39,7 +39,7 @@ test('the example of a commit deadline accepts an offer only before it expires',
 });
 
 test('the example of deltas moves the stock, and that of metrics observes the submit', async () => {
-  await using testing = await memoryLedger({ strict: 3 });
+  await using testing = await memoryLedger();
   const { ledger } = testing;
   const { offset: seen } = await ledger.submit({ type: 'stock.v1', deltas: [{ put: 'stock/berlin', value: '12' }] });
   const observed: unknown[] = [];
@@ -51,12 +51,12 @@ test('the example of deltas moves the stock, and that of metrics observes the su
 });
 
 test('the example of filters skips other callers and accounts, and includes a decline', { timeout: 60_000 }, async () => {
-  await using testing = await memoryLedger({ strict: 3 });
+  await using testing = await memoryLedger();
   const { ledger } = testing;
   await funded({ alice: 2n, shop: 0n, 'merchants:1': 0n })(ledger.accounts());
-  await using cards = await Ledgerline.connect(testing.url, { strict: 3, onBehalfOf: { name: 'cards', role: 'writer' } });
+  await using cards = await Ledgerline.connect(testing.url, { onBehalfOf: { name: 'cards', role: 'writer' } });
   const pay = (to: string) => cards.accounts().transfer({ key: to, from: 'alice', to, amount: 1n });
-  await using other = await Ledgerline.connect(testing.url, { strict: 3, onBehalfOf: { name: 'other', role: 'writer' } });
+  await using other = await Ledgerline.connect(testing.url, { onBehalfOf: { name: 'other', role: 'writer' } });
   await other.accounts().transfer({ key: 'other', from: 'alice', to: 'merchants:1', amount: 1n });
   const { offset } = await pay('shop');
   await assert.rejects(pay('merchants:1'), { code: 'DECLINED' });
@@ -74,7 +74,7 @@ test('the examples for testing a service advance the clock by a week, and connec
 });
 
 test('the SQLite example creates a store for a view', { skip: needs('SQLite') }, async (context) => {
-  await using testing = await memoryLedger({ strict: 3 });
+  await using testing = await memoryLedger();
   await testing.ledger.submit({ type: 'shipped.v1', data: '' });
   const code = `${blockIn('docs/views.md#sqlite', 'ts').replace(/(?<=file: ')/, join(await temporaryDirectory(context), '/'))}
     using opened = store;

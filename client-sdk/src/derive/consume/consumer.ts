@@ -11,9 +11,9 @@ import type { Cluster } from '../../cluster/cluster.ts';
 import { within } from '../../cluster/within.ts';
 import { checkOptions, shown } from '../../input/arguments.ts';
 import { isOfCluster, parseCursor } from '../../input/cursor.ts';
-import { Guards } from '../../input/guards.ts';
 import { wildcardsInFilter } from '../../input/literal-wildcards.ts';
 import { checkOffset, checkPartition } from '../../input/transaction-input.ts';
+import { checkOptionNames } from '../../input/unknown-options.ts';
 import { checkOffsetInLineage } from '../../read/ancestry.ts';
 import { positionId, transactionId } from '../../read/committed-transaction.ts';
 import type { LedgerReader } from '../../read/ledger-reader.ts';
@@ -57,14 +57,12 @@ interface ConsumerContext {
   readonly closing: AbortSignal;
   /** Without it, the caller has no credentials, and never yields the lease. */
   readonly cluster?: Cluster;
-  readonly guards?: Guards;
   readonly pause?: (failures: number) => number;
 }
 
 export class LogConsumer implements Consumer {
   readonly #ledger: ConsumedLedger;
   readonly #plan: ConsumerPlan;
-  readonly #guards: Guards;
   readonly #records: ConsumerRecords;
   readonly #callers: CallerCheck;
   readonly #stalls: StallWatch;
@@ -84,16 +82,11 @@ export class LogConsumer implements Consumer {
    * Throws INVALID. `closing` is aborted before the client starts to reject calls, so that those rejections do not
    * count as failed attempts. `pause` returns the backoff after a number of failures.
    */
-  constructor(
-    ledger: ConsumedLedger,
-    options: ConsumeOptions,
-    { closing, cluster, guards = new Guards(), pause = pauseMs }: ConsumerContext,
-  ) {
-    const plan = consumerPlanOf(guards.checkOptions('consume', options), ledger.partitions);
+  constructor(ledger: ConsumedLedger, options: ConsumeOptions, { closing, cluster, pause = pauseMs }: ConsumerContext) {
+    const plan = consumerPlanOf(checkOptionNames('consume', options), ledger.partitions);
     const { label, slowMs, onState } = plan;
     this.#ledger = ledger;
     this.#plan = plan;
-    this.#guards = guards;
     this.#records = new ConsumerRecords(plan.store, plan.name, plan.kind);
     this.#pauseMs = pause;
     this.#hasListener = onState !== undefined;
@@ -122,7 +115,7 @@ export class LogConsumer implements Consumer {
   }
 
   async status(options: CallOptions = {}): Promise<FollowStatus> {
-    const { deadlineMs = STATUS_MS, signal } = this.#guards.checkOptions('consumer.status', checkOptions(options));
+    const { deadlineMs = STATUS_MS, signal } = checkOptionNames('consumer.status', checkOptions(options));
     const endsAt = performance.now() + checkDeadline(deadlineMs);
     const read = async (partition: number) => [partition, offsetOf((await this.#records.read(partition)) ?? '0')] as const;
     const readAll = () => Promise.all([Promise.all(this.#plan.partitions.map(read)), this.#records.callers()]);
@@ -183,7 +176,7 @@ export class LogConsumer implements Consumer {
   }
 
   async moveTo(position: { readonly partition: number; readonly offset: number }): Promise<void> {
-    const { partition, offset } = this.#guards.checkOptions('consumer.moveTo', position);
+    const { partition, offset } = checkOptionNames('consumer.moveTo', position);
     const before = checkOffset(offset, { min: 1, what: 'offset' }) - 1;
     const number = checkPartition(partition, this.#ledger.partitions);
     const { store, name, kind } = this.#plan;

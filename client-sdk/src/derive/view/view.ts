@@ -1,5 +1,6 @@
 // The public API of a view: status, rebuilds, and reads that wait for the tables to catch up. worker.ts updates the
 // tables, in this instance or in another, so calls read the worker's progress from the stored records.
+
 import type { CallOptions } from '../../api/api.ts';
 import type { BuildProgress, DeadLetter, RebuildOptions, View, ViewReadOptions, ViewStatus } from '../../api/api-derive.ts';
 import type { Records } from '../../api/api-store.ts';
@@ -8,8 +9,8 @@ import { backoffMs, sleep } from '../../cluster/backoff.ts';
 import { type ClientContext, withScope } from '../../cluster/call-scope.ts';
 import { within } from '../../cluster/within.ts';
 import { checkOptions, checkRecord, shown } from '../../input/arguments.ts';
-import { checkNoAsOf } from '../../input/as-of.ts';
 import { isOfCluster, parseCursor } from '../../input/cursor.ts';
+import { checkOptionNames } from '../../input/unknown-options.ts';
 import type { LedgerReader } from '../../read/ledger-reader.ts';
 import { type DecisionRows, type HasRows, ROWS } from '../../transact/rows.ts';
 import { CallerCheck } from '../caller-check.ts';
@@ -104,10 +105,9 @@ export class LedgerView<Db> implements View<Db>, HasRows {
   }
 
   async read<T>(query: (db: Db) => T | Promise<T>, options: ViewReadOptions = {}): Promise<T> {
-    this.#context.guards.checkOptions('view.read', options);
+    checkOptionNames('view.read', options);
     if (typeof query !== 'function') throw invalid(`read: expected a function, found ${shown(query)}`);
     const { after = 'everything' } = checkOptions(options);
-    checkNoAsOf(options, 'a view has only its current rows; store the history in its tables');
     return this.#call(options, async (call) => this.#readAt(await this.#requiredOffsets(after, call), (db) => query(db), call));
   }
 
@@ -142,7 +142,7 @@ export class LedgerView<Db> implements View<Db>, HasRows {
   }
 
   async rebuild(options: RebuildOptions = {}): Promise<void> {
-    this.#context.guards.checkOptions('view.rebuild', options);
+    checkOptionNames('view.rebuild', options);
     const { restart = false, onProgress, ...callOptions } = checkRecord(options, 'the options');
     const { deadlineMs = REBUILD_MS } = checkOptions(callOptions);
     if (typeof restart !== 'boolean') throw invalid(`restart: expected true or false, found ${shown(restart)}`);
@@ -209,7 +209,7 @@ export class LedgerView<Db> implements View<Db>, HasRows {
   }
 
   async status(options: CallOptions = {}): Promise<ViewStatus> {
-    this.#context.guards.checkOptions('view.status', options);
+    checkOptionNames('view.status', options);
     return this.#call(checkOptions(options), async (call) => {
       const { label } = this.#plan;
       const build = (await this.#retry(call, 'store', () => this.#builds.record()))?.building;

@@ -76,7 +76,7 @@ for (const seed of [1, 2, 3, 4]) {
         { length: random.integer(1, 12) },
         (_, at) => `${random.pick(['z', 'é', '-', '😀', '\uffee'])}${placed.length + at}`,
       );
-      await memory.ledger.transact({ type: 'holds' }, async (decision) => {
+      await memory.ledger.transact({ type: 'holds', key: `holds-${placed.length}` }, async (decision) => {
         for (const id of ids) decision.hold({ id, from: 'a', to: 'b', amount: 1n });
       });
       placed.push(...ids.sort(byBytes));

@@ -216,7 +216,7 @@ test('malformed arguments are INVALID', async () => {
     ['statement', ['bank', { newestFirst: 'yes' }], /true or false/],
     ['statement', ['bank', { after: 2 }], /`cursor` of a statement line/],
     ['statement', ['bank', { after: 's1-1-9-0' }], /another cluster or history/],
-    ['statement', ['bank', { from: 2 }], /write `since`/],
+    ['statement', ['bank', { from: 2 }], /Did you mean `since`/],
     ['statement', ['bank', { since: Date.now() }], /a time is a Date/],
     ['statement', ['bank', { until: 5 }], /the log ends at offset 3/],
   ];

@@ -1,7 +1,9 @@
 // Account writes within `transact` and `begin()`, against a real node.
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Decision } from '@ledgerline/client';
+import { generatedKey } from '../../../support/generated-key.ts';
 import { failureOf } from '../../../support/sdk-world.ts';
 import { bankOf, declineOf, PAY, TOO_MUCH } from './bank.ts';
 
@@ -25,11 +27,9 @@ test('account writes commit with the puts, and every retry has their effects', a
 
 test('a decision with only account writes commits under its own type, and takes no locks', async (t) => {
   const { ledger } = await bankOf(t);
-  for (const key of ['k', undefined]) {
-    const { receipt } = await ledger.transact({ type: 'order.v1', key }, (decision) => decision.transfer(PAY));
-    const transaction = await ledger.get(receipt?.offset ?? 0);
-    assert.deepEqual([transaction?.type, transaction?.locks, transaction?.legs], ['order.v1', [], [PAY]]);
-  }
+  const { receipt } = await ledger.transact(ORDER, (decision) => decision.transfer(PAY));
+  const transaction = await ledger.get(receipt?.offset ?? 0);
+  assert.deepEqual([transaction?.type, transaction?.locks, transaction?.legs], ['order.v1', [], [PAY]]);
 });
 
 test('a declined decision writes nothing, and every retry is declined whatever it decides', async (t) => {
@@ -68,7 +68,7 @@ test('a decision may not use upTo, a key, or a hold without an id', async (t) =>
 test('begin applies all kinds of account writes in call order, or none', async (t) => {
   const { ledger } = await bankOf(t);
   const receipt = await ledger
-    .begin({ type: 'setup' })
+    .begin({ type: 'setup', key: await generatedKey(ledger) })
     .open({ id: 'bob', asset: 'EUR/2' })
     .update({ id: 'bob', max: 40 })
     .transfer({ from: 'alice', to: 'bob', amount: 99, upTo: true })
@@ -77,7 +77,7 @@ test('begin applies all kinds of account writes in call order, or none', async (
     .release({ hold: 'h' })
     .commit();
   assert.deepEqual([receipt.created, receipt.balances], [['bob'], { alice: 60n, bob: 30n, shop: 10n }]);
-  const undo = () => ledger.begin({ type: 'undo' }).put('a', '1').reverse({ of: receipt.key });
-  assert.equal((await declineOf(undo().transfer(TOO_MUCH).commit(), 'INSUFFICIENT_FUNDS')).leg, 2);
-  assert.deepEqual((await undo().commit()).balances, { alice: 100n, bob: 0n, shop: 0n });
+  const undo = (key: string) => ledger.begin({ type: 'undo', key }).put('a', '1').reverse({ of: receipt.key });
+  assert.equal((await declineOf(undo('a').transfer(TOO_MUCH).commit(), 'INSUFFICIENT_FUNDS')).leg, 2);
+  assert.deepEqual((await undo('b').commit()).balances, { alice: 100n, bob: 0n, shop: 0n });
 });

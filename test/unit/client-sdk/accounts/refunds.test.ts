@@ -31,7 +31,8 @@ test('an empty, zero or malformed amount is INVALID, and never becomes a whole r
     { amounts: [1n, 0n], reinstate: true },
   ];
   for (const [at, fields] of cases.entries()) {
-    const refusal = { code: 'INVALID', outcome: 'none', message: new RegExp(`\`${Object.keys(fields)[0]}\\b`) };
+    const outcome = Object.values(fields)[0] === undefined ? 'unknown' : 'none';
+    const refusal = { code: 'INVALID', outcome, message: new RegExp(`\`${Object.keys(fields)[0]}\\b`) };
     const input = { of: 'pay', ...(fields as object) };
     await assert.rejects(accounts.reverse({ key: 'k', ...input }), refusal, `case ${at}`);
     assert.throws(() => ledger.begin({ type: 't', key: 'k' }).reverse(input), refusal);

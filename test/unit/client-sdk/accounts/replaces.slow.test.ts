@@ -12,7 +12,7 @@ const SECOND = { key: 'b', replaces: ['a'] };
 const keysOf = (length: number) => Array.from({ length }, (_, at) => `k${at}`);
 
 test('every single write voids its earlier attempts first, or reports the one that has paid', async (t) => {
-  const { ledger, accounts } = await bankOf(t, { strict: 3, types: { typed: z.object({}) } });
+  const { ledger, accounts } = await bankOf(t, { types: { typed: z.object({}) } });
   const writes: Record<string, (attempt: typeof SECOND) => Promise<{ readonly offset: number } | undefined>> = {
     submit: (attempt) => ledger.submit({ ...attempt, ...NOTE }),
     payload: (attempt) => ledger.submit({ ...attempt, type: 'typed', payload: {} }),
@@ -94,31 +94,29 @@ test('the first attempt is the bare key or number 1, and a call without a list i
   for (const [key, replaces] of Object.entries(lists)) await ledger.submit({ key, replaces, ...NOTE });
 });
 
-test('every other entry point refuses the list at every strict level', async (t) => {
+test('every other entry point refuses the list', async (t) => {
   const list: object = { replaces: ['a'] };
-  for (const strict of [0, 1, 2, 3] as const) {
-    const { ledger, accounts } = await bankOf(t, { strict });
-    await using saga = ledger.transfers({ name: 'saga', debit: async () => true, credit: async () => true });
-    const payment = { key: 'b', ...PAY, amount: '30' };
-    const calls = [
-      () => ledger.submit({ key: 'b', ...NOTE }, list),
-      () => ledger.submit({ key: { named: 'b', ...list }, ...NOTE }),
-      () => ledger.submit({ key: 'b', type: 'note', deltas: [{ record: 'x', ...list }] }),
-      () => ledger.begin({ key: 'b', type: 'pay' }).transfer(PAY).commit(list),
-      async () => ledger.begin({ key: 'b', type: 'pay' }).transfer({ ...PAY, ...list }),
-      () => ledger.transact({ key: 'b', type: 'pay' }, (decision) => void decision.transfer({ ...PAY, ...list })),
-      () => accounts.transfer(payment, list),
-      () => accounts.hold(payment, list),
-      () => accounts.transfer({ key: 'b', legs: [{ ...PAY, ...list }] }),
-      () => accounts.open({ id: 'new', asset: 'X', ...SECOND }, list),
-      () => accounts.transferMany([payment], list),
-      () => accounts.transferMany([{ ...payment, ...list }]).then(([item]) => item?.ok || Promise.reject(item?.error)),
-      () => saga.pay({ ...payment, ...list }),
-      () => saga.pay(payment, list),
-    ];
-    for (const call of calls) await assert.rejects(call, { code: 'INVALID', message: /replaces/ }, String(call));
-    assert.equal(await ledger.committedOffset(), 2);
-  }
+  const { ledger, accounts } = await bankOf(t);
+  await using saga = ledger.transfers({ name: 'saga', debit: async () => true, credit: async () => true });
+  const payment = { key: 'b', ...PAY, amount: '30' };
+  const calls = [
+    () => ledger.submit({ key: 'b', ...NOTE }, list),
+    () => ledger.submit({ key: { named: 'b', ...list }, ...NOTE }),
+    () => ledger.submit({ key: 'b', type: 'note', deltas: [{ record: 'x', ...list }] }),
+    () => ledger.begin({ key: 'b', type: 'pay' }).transfer(PAY).commit(list),
+    async () => ledger.begin({ key: 'b', type: 'pay' }).transfer({ ...PAY, ...list }),
+    () => ledger.transact({ key: 'b', type: 'pay' }, (decision) => void decision.transfer({ ...PAY, ...list })),
+    () => accounts.transfer(payment, list),
+    () => accounts.hold(payment, list),
+    () => accounts.transfer({ key: 'b', legs: [{ ...PAY, ...list }] }),
+    () => accounts.open({ id: 'new', asset: 'X', ...SECOND }, list),
+    () => accounts.transferMany([payment], list),
+    () => accounts.transferMany([{ ...payment, ...list }]).then(([item]) => item?.ok || Promise.reject(item?.error)),
+    () => saga.pay({ ...payment, ...list }),
+    () => saga.pay(payment, list),
+  ];
+  for (const call of calls) await assert.rejects(call, { code: 'INVALID', message: /replaces/ }, String(call));
+  assert.equal(await ledger.committedOffset(), 2);
 });
 
 test('the keys are resolved in the partition of the write', async (t) => {

@@ -19,7 +19,7 @@ function withGetter<T extends object>(fields: T, name: keyof T): T {
 
 test('every write posts the same split, also from the getters of a class', async (t) => {
   const { ledger, accounts } = await bankOf(t);
-  const sources = SOURCES.map((source) => withGetter(source, 'atMost'));
+  const sources = SOURCES.map((source) => ('atMost' in source ? withGetter(source, 'atMost') : source));
   const inputs: AccountTransferInput[] = [SPLIT, { legs: [withGetter({ ...SPLIT, sources }, 'sources')] }];
   for (const [at, input] of inputs.entries()) {
     const many = await accounts.transferMany([

@@ -157,7 +157,7 @@ test('a misspelled or unsupported option is rejected', async (t) => {
     for (const name of ['tag', 'Tags', 'effective_before', 'effective_at', 'effectiveDate', 'valueDate'])
       await assert.rejects(async () => call({ [name]: 'x' }), { code: 'INVALID', message: new RegExp(`\`${name}\``) }, String(call));
   }
-  await assert.rejects(accounts.totals({ tags: ORDER } as object), { code: 'INVALID', message: /no option `tags`/ });
+  await assert.rejects(accounts.totals({ tags: ORDER } as object), { code: 'INVALID', message: /unknown option `tags`/ });
 });
 
 test('begin and transact ignore the other fields of a record that is spread into their options, as released', async (t) => {

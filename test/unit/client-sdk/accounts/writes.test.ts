@@ -61,7 +61,7 @@ test('a capture of zero posts zero, and one without an amount posts the rest', a
   assert.deepEqual(holds, [{ id: 'auth', ...PAY, state: 'open', expiresAt: undefined }]);
   assert.equal((await accounts.hold({ key, ...PAY })).duplicate, true);
   assert.equal((await accounts.capture({ key: 'none', hold: 'auth', amount: 0, keepRest: true })).balances?.alice, 100n);
-  const capture = await accounts.capture({ key: 'all', hold: 'auth', amount: undefined });
+  const capture = await accounts.capture({ key: 'all', hold: 'auth' });
   assert.deepEqual(capture.legs, [PAY]);
   assert.equal((await declineOf(accounts.release({ key: 'late', hold: 'auth' }), 'HOLD_CAPTURED')).account, undefined);
   assert.deepEqual((await accounts.reverse({ key: 'undo', of: capture.key })).balances, { alice: 100n, shop: 0n });

@@ -4,9 +4,6 @@ import { after, before, describe, test } from 'node:test';
 import { Ledgerline, LedgerlineError } from '@ledgerline/client';
 import { FakeCluster } from '../../../support/fake-server.ts';
 
-// These tests pass hundreds of unknown options. guards.test.ts checks the warnings.
-process.removeAllListeners('warning');
-
 const PAYMENT = { type: 'payment.v1', data: 'ten euros' };
 const PATIENT = { deadlineMs: 10_000 };
 const JUNK: readonly unknown[] = [
@@ -183,27 +180,10 @@ describe('arguments', () => {
     }
   });
 
-  test('unrelated fields, and misspelt ones next to the correct field, are ignored so that programs can pass whole objects', async () => {
-    const invoice = {
-      id: 7,
-      date: '2026-01-01',
-      seed: 1,
-      headers: {},
-      _key: 'x',
-      lastSeen: 3,
-      constructor: 1,
-      idempotencyKey: 'invoice-7',
-      lock: () => 1,
-    };
-    const receipt = await ledger.submit({ ...invoice, ...PAYMENT, key: invoice.idempotencyKey }, PATIENT);
-    assert.deepEqual(receipt.key, { named: 'invoice-7', partition: 1 });
-  });
-
   test('a transaction field is rejected in the options, where it would have no effect', async () => {
     for (const options of [{ key: 'invoice-7' }, { partition: 2 }, { seen: 7 }]) {
       assert.match(await refusal(PAYMENT, options), /is a field of the transaction, the first argument/);
     }
-    await ledger.submit(PAYMENT, { ...{ partition: 1 }, ...PATIENT });
   });
 
   test('lookup and resolve reject raw bytes as a key, because they could be named or generated', async () => {

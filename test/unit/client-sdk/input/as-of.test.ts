@@ -5,9 +5,6 @@ import { memoryStore } from '@ledgerline/client/memory';
 import { memoryLedger } from '@ledgerline/client/testing';
 import { collect } from '../../../support/account-journal.ts';
 
-// These tests pass hundreds of unknown options. guards.test.ts checks the warnings.
-process.removeAllListeners('warning');
-
 const memory = await memoryLedger();
 const { ledger } = memory;
 const accounts = ledger.accounts();
@@ -47,20 +44,20 @@ describe('a request for a past time', () => {
   test('a read that cannot return the past rejects `asOf` in any spelling', async () => {
     for (const [read, call] of Object.entries(READS)) {
       for (const name of ['asOf', ...MISSPELLINGS])
-        await assert.rejects(call({ [name]: offset }), { code: 'INVALID', message: new RegExp(`does not support \`${name}\`: \\w`) }, read);
+        await assert.rejects(call({ [name]: offset }), { code: 'INVALID', message: new RegExp(`unknown option \`${name}\``) }, read);
     }
   });
 
-  test('a read of past balances rejects a misspelled `asOf`, unless the correct one is set too', async () => {
+  test('a read of past balances rejects a misspelled `asOf`', async () => {
     for (const name of MISSPELLINGS) {
       const options: object = { [name]: 0 };
-      for (const call of Object.values(PAST_READS)) await assert.rejects(call(options), { code: 'INVALID', message: /write `asOf`/ }, name);
-      assert.equal((await accounts.get('ann', { ...options, asOf: offset }))?.balance, 100n);
+      for (const call of Object.values(PAST_READS))
+        await assert.rejects(call(options), { code: 'INVALID', message: /unknown option.*`?asOf/ }, name);
     }
   });
 
-  test('an unset `asOf` and other extra options are ignored', async () => {
-    const options: object = { asOf: undefined, as_of: null, asOfLabel: 'January', asset: 'EUR/2', date: new Date(0) };
+  test('an unset `asOf` is absent', async () => {
+    const options: object = { asOf: undefined, as_of: undefined };
     for (const [read, call] of Object.entries({ ...READS, ...PAST_READS })) assert.deepEqual(await call(options), await call({}), read);
     assert.deepEqual(await accounts.totals({ asOf: null } as object), await accounts.totals());
     assert.equal((await accounts.get('ann', options))?.balance, 1_000n);

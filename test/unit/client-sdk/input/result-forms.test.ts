@@ -5,7 +5,7 @@ import { inspect } from 'node:util';
 import type { KeyInput } from '@ledgerline/client';
 import { memoryLedger } from '@ledgerline/client/testing';
 
-const { ledger, close } = await memoryLedger({ strict: true, partitions: 2 });
+const { ledger, close } = await memoryLedger({ partitions: 2 });
 const accounts = ledger.accounts();
 const opened = await accounts.open(['bank', 'shop'].map((id) => ({ id, asset: 'EUR/2', min: -100n })));
 const PAY = { from: 'bank', to: 'shop', amount: 1n };

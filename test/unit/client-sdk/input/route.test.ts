@@ -44,8 +44,8 @@ describe('in a cluster of several partitions', () => {
     const payment = { type: 't', data: 'ten euros', key: 'invoice-1' };
     assert.equal((await ledger.submit(payment)).partition, 1);
     for (const route of ['alice', '', 7, { path: '/payments' }]) {
-      const { partition, duplicate } = await ledger.submit({ ...payment, ...{ route } });
-      assert.deepEqual([partition, duplicate], [1, true]);
+      const refusal = { message: /unknown option `route`/, outcome: 'unknown', key: { named: payment.key, partition: 1 } };
+      await assert.rejects(ledger.submit({ ...payment, ...{ route } }), refusal);
     }
   });
 });

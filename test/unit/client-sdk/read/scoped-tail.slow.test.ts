@@ -11,7 +11,6 @@ import { memoryLedger } from '../../../../cmd/testkit/memory-ledger.ts';
 import { listOf } from '../../../support/account-history.ts';
 import { runsOf } from '../../../support/property-runs.ts';
 import { until } from '../../../support/until.ts';
-import { collectWarnings } from '../../../support/warnings.ts';
 
 const ACCOUNTS = ['bank', 'shops:1', 'shops:10', 'shops:2', 'users:a', 'users:zoë'];
 const PREFIXES = ['shop:', 'shop:x', 'pay:', 'zoë:'];
@@ -149,20 +148,20 @@ test('in another cluster with the same history, a scoped view and consumer stop 
   }
 });
 
-test('an idempotency key that is built from a hidden one causes a warning, even in strict mode', async (t) => {
-  const warnings = collectWarnings(t);
-  await using testing = await memoryLedger({ strict: true });
+test('an idempotency key that is built from a hidden one is refused', async () => {
+  await using testing = await memoryLedger();
   const accounts = testing.ledger.accounts();
   await accounts.grant({ key: 'grant', name: 'café', keyPrefix: 'shop:', read: ['shop'] });
   const { offset } = await accounts.open({ id: 'shop', asset: 'EUR/2' });
   await using scoped = await connectAs(testing, 'café');
   const { key } = (await scoped.get(offset)) ?? assert.fail();
-  await testing.ledger.submit({ key: `reward:${key}`, type: 'reward.v1', data: '' });
-  assert.match(warnings.join(), /'reward:undefined' may be built from an absent value/);
+  await assert.rejects(testing.ledger.submit({ key: `reward:${key}`, type: 'reward.v1', data: '' }), {
+    message: /'reward:undefined' was built from an absent value/,
+  });
 });
 
 test('invalid conditions and switches are rejected by name', async () => {
-  await using testing = await memoryLedger({ strict: true });
+  await using testing = await memoryLedger();
   const { ledger } = testing;
   const consumer = { name: 'a', store: memoryStore(), handle() {} };
   const view = { name: 'a', store: memoryStore(), clear() {}, apply() {} };

@@ -95,16 +95,6 @@ describe('a request with a key', () => {
     }
   });
 
-  test('is required for `request`: without a key it runs each time, with one warning', async (context) => {
-    const warn = context.mock.method(process, 'emitWarning', () => {});
-    await ledger.transact({ ...OPTIONS, request: 1 }, () => 'declined');
-    await ledger.transact({ type: 'pay.v1' }, () => 'declined');
-    assert.equal(warn.mock.callCount(), 0);
-    for (const expected of ['paid', 'declined']) assert.equal((await ledger.transact({ type: 'pay.v1', request: 1 }, pay)).value, expected);
-    assert.equal(warn.mock.callCount(), 1);
-    assert.match(String(warn.mock.calls[0]?.arguments[0]), /`request` but no `key`/);
-  });
-
   test('can be retried with the key of its error', async () => {
     const { key } = await payWithoutAnswer(true);
     assert.deepEqual(key, { named: 'invoice-1', partition: 1 });

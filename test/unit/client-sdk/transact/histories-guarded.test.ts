@@ -74,7 +74,8 @@ interface Workload {
 async function decideAtRandom(ledger: Ledgerline, { random, sources, shape, group, isConstant }: Workload, name: string): Promise<void> {
   const [source, countOf] = random.pick(Object.entries(sources));
   const ending = random.pick(ENDINGS);
-  const key = random.chance(0.5) ? `${group}/${name}` : undefined;
+  // A function that moves money needs a key.
+  const key = random.chance(0.5) || !['refuses', 'throws', 'returns'].includes(ending) ? `${group}/${name}` : undefined;
   const decide = async (decision: Decision): Promise<Observation> => {
     const version = Number((await decision.text(group)) ?? 0);
     const observation = { group, source, version, count: await shape(decision, () => countOf(group), `other/${name}`) };

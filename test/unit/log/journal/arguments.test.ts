@@ -7,7 +7,6 @@ import { test } from 'node:test';
 import { runInNewContext } from 'node:vm';
 import { openJournal } from '../../../../log/journal/index.ts';
 import { MemoryDisk } from '../../../support/memory-disk.ts';
-import { collectWarnings } from '../../../support/warnings.ts';
 import { openPlain, Store, unappliedOf } from './support.ts';
 
 const naming = (name: string) => ({ name: 'AssertionError', message: new RegExp(`^${name}\\S*: expected .+, found `) });
@@ -76,12 +75,14 @@ test('an invalid option is named in the error, and nothing is created', async (c
   assert.deepEqual(readdirSync(root), []);
 });
 
-test('an option that is ignored causes one warning', async (context) => {
-  const warnings = collectWarnings(context);
-  await using journal = await openPlain(new MemoryDisk(), { appliedOfset: 0, absent: undefined, applier: new Store() } as never);
-  for (const options of [{ key: 'a' }, { keys: 'a' }, { keys: 'b' }]) journal.log(journal.begin(), Buffer.of(1), options as never);
-  assert.deepEqual(
-    warnings.map((warning) => warning.split(/[.,]/)[0]),
-    ['openJournal: unknown option `appliedOfset`', 'openJournal: `applier` is never called', 'log: unknown option `keys`'],
-  );
+test('an option that would be ignored is invalid, unless it is undefined', async () => {
+  const refusal = (message: RegExp) => ({ name: 'AssertionError', code: 'INVALID', message });
+  const open = async (options: object) => openPlain(new MemoryDisk(), options as never);
+  await assert.rejects(open({ appliedOfset: 0 }), refusal(/^openJournal: unknown option `appliedOfset`/));
+  await assert.rejects(open({ applier: new Store() }), refusal(/`applier` would never be called/));
+  await using journal = await open({ absent: undefined });
+  const id = journal.begin();
+  journal.log(id, Buffer.of(1), { key: 'a', absent: undefined } as never);
+  for (const _ of [1, 2])
+    assert.throws(() => journal.log(id, Buffer.of(1), { keys: 'a' } as never), refusal(/^log: unknown option `keys`/));
 });
