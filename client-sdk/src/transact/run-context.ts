@@ -221,9 +221,11 @@ export class RunContext implements Decision, RowsDecision {
       throw invalid('a transaction function on a view reads its rows, not the state: query the second argument of `decide`');
     const bytes = stateKey(key);
     const id = latin1(bytes);
-    if (this.#written.has(id)) return convert(this.#written.get(id));
+    const own = this.#written.has(id) ? { value: this.#written.get(id) } : undefined;
+    // Even a key that the run has written is read and locked, because it may be the guard of another read.
     if (!this.reads.known.has(id)) await this.#request(id, bytes);
-    return convert(this.reads.deliver(id));
+    const stored = this.reads.deliver(id);
+    return convert(own === undefined ? stored : own.value);
   }
 
   /** Batches the reads of one microtask into one request. */

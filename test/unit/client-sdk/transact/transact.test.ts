@@ -101,6 +101,15 @@ describe('transact', () => {
     assert.deepEqual(value, ['5', undefined, 0]);
   });
 
+  test('a key that is read after its put conflicts like any other read, so it can be a guard', async () => {
+    const { value } = await ledger.transact({ type: 'write' }, async (decision) => {
+      const own = await decision.put('guard', 'own').text('guard');
+      if (decision.attempt === 0) await rival('guard', 'other');
+      return [own, decision.attempt];
+    });
+    assert.deepEqual(value, ['own', 1]);
+  });
+
   test('a request always gets its first answer, even a refusal', async () => {
     const options = { type: 'transfer', key: 'invoice-1', request: { amount: 170, to: 'bob' } };
     const first = await ledger.transact(options, (decision) => pay(decision, 170));
