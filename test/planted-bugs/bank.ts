@@ -29,6 +29,7 @@ import { RAFT_BUGS } from './raft-bugs.ts';
 import { RECONCILE_BUGS } from './reconcile-bugs.ts';
 import { RECOVERY_BUGS } from './recovery-bugs.ts';
 import { REFUND_BUGS } from './refund-bugs.ts';
+import { REFUSAL_BUGS } from './refusal-bugs.ts';
 import { REGRESSION_BUGS } from './regression-bugs.ts';
 import { REPLACES_BUGS } from './replaces-bugs.ts';
 import { REPLAY_NODE_BUGS } from './replay-node-bugs.ts';
@@ -53,6 +54,7 @@ export const BANK: readonly PlantedBug[] = [
   KEY_INDEX_BUGS,
   CLUSTER_BUGS,
   SDK_BUGS,
+  REFUSAL_BUGS,
   FAILOVER_BUGS,
   GATEWAY_BUGS,
   ARCHIVER_BUGS,
