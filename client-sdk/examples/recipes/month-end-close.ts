@@ -42,15 +42,27 @@ async function earlierResult(accounts: Accounts, key: string, settledAt: Date) {
 }
 
 /** The totals of `bank`, `merchants:` and `suspense`. `end` is the first instant of the next month. */
-export function balanceSheet(accounts: Accounts, end: Date) {
-  return accounts.tree({ effectiveBefore: end });
+export async function balanceSheet(accounts: Accounts, end: Date): Promise<AccountTree> {
+  const options = { effectiveBefore: end, limit: 1_000 };
+  const sheet = await accounts.tree(options);
+  const children = [...sheet.children];
+  for (let page = sheet; page.children.length === options.limit; children.push(...page.children))
+    page = await accounts.tree({ ...options, asOf: sheet.offset, after: children.at(-1)?.name });
+  return { ...sheet, children };
+}
+
+/** Every posting raises the debits or the credits of its row, whereas a new account changes neither. */
+function totalsOf({ children }: AccountTree) {
+  const rows = children.flatMap(({ name, assets }) =>
+    Object.entries(assets).map(([asset, { debits, credits }]) => ({ name, asset, debits, credits })),
+  );
+  return rows.filter(({ debits, credits }) => debits + credits > 0n);
 }
 
 /** Closes the month, unless it has changed since the `reviewed` draft. Returns the final balance sheet. */
 export async function closeMonth(accounts: Accounts, end: Date, reviewed: AccountTree) {
   const current = await balanceSheet(accounts, end);
   if (current.final) return current;
-  const totalsOf = (sheet: AccountTree) => sheet.children.map(({ name, assets }) => ({ name, assets }));
   if (!isDeepStrictEqual(totalsOf(current), totalsOf(reviewed))) throw new Error('the month changed after its review');
   await accounts.closePeriod({ key: `close:${end.toISOString()}`, before: end });
   return balanceSheet(accounts, end);

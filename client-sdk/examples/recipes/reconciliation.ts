@@ -1,7 +1,7 @@
 // The code of docs/recipes/reconciliation.md: compares the account `bank` with the statement of the real bank account.
 import type { Accounts } from '@ledgerline/client';
 
-/** `reference` is the idempotency key of the transfer. `amount` is positive for money that the bank received. */
+/** `amount` is positive for money that the bank received. */
 export type BankLine = { readonly reference: string; readonly amount: bigint };
 
 /** Returns the references whose sums differ. A side without such a line has `undefined`. */
@@ -12,10 +12,12 @@ export async function reconcile(accounts: Accounts, period: { since: Date; until
     sums.set(reference, { ...sum, [side]: (sum?.[side] ?? 0n) + amount });
   };
   for (const { reference, amount } of lines) add(reference, 'bank', amount);
-  for await (const { key, offset, amount } of accounts.statement('bank', { ...period, by: 'effectiveAt' })) {
-    add(typeof key === 'string' ? key : `offset ${offset}`, 'ledger', -amount); // a deposit debits `bank`
+  for await (const { key, tags, offset, amount } of accounts.statement('bank', { ...period, by: 'effectiveAt' })) {
+    const reference =
+      tags?.reference ?? (typeof key === 'string' ? key.replace(/^settle\d+:/, '') : `offset ${offset}`);
+    add(reference, 'ledger', -amount); // a deposit debits `bank`
   }
-  const differences = [...sums].filter(([, { bank, ledger }]) => bank !== ledger);
+  const differences = [...sums].filter(([, { bank = 0n, ledger = 0n }]) => bank !== ledger);
   return differences.map(([reference, { bank, ledger }]) => ({ reference, bank, ledger }));
 }
 
