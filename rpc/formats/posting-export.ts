@@ -26,10 +26,18 @@ export interface OriginalLeg {
 /** `originalLegs` is indexed by the position in `legs`. */
 type Exported = AccountTransaction & { readonly originalLegs?: ReadonlyMap<number, OriginalLeg> };
 
+/** Which side a journal writes as positive. In the ledger it is the credit, and in hledger's reports the debit. */
+type JournalSigns = 'debit-positive' | 'credit-positive';
+
+export interface EntryOptions {
+  /** The calendar day of the transaction's value date. */
+  readonly day: string;
+  readonly signs?: JournalSigns | undefined;
+}
+
 export interface ExportFormat {
   readonly header: string;
-  /** `day` is the calendar day of the transaction's value date. */
-  readonly text: (transaction: Exported, day: string) => string;
+  readonly text: (transaction: Exported, options: EntryOptions) => string;
 }
 
 export const EXPORT_FORMATS: Readonly<Record<'csv' | 'ndjson' | 'hledger', ExportFormat>> = {
@@ -54,7 +62,7 @@ function needsMarker({ partlyReverses, reinstates, refundedLegs }: AccountTransa
   return (partlyReverses ?? reinstates ?? refundedLegs) !== undefined;
 }
 
-function postingsOf(transaction: Exported) {
+function postingsOf(transaction: Exported, creditSign = 1n) {
   const { effectiveAt, legs, assets, tags = {}, type, offset, timestamp, reverses, partlyReverses = [], reinstates = [] } = transaction;
   const head = { id: referenceText(transaction), date: new Date(effectiveAt).toISOString() };
   const tail = {
@@ -74,7 +82,7 @@ function postingsOf(transaction: Exported) {
     const amount = hasKnownDecimals(asset) ? decimalText(units, asset) : null;
     return { ...head, account, amount, units: String(units), asset, ...tail, refundedLeg, leg: at };
   };
-  return legs.flatMap(({ from, to, amount }, at) => [posting(from, -amount, at), posting(to, amount, at)]);
+  return legs.flatMap(({ from, to, amount }, at) => [posting(from, -creditSign * amount, at), posting(to, creditSign * amount, at)]);
 }
 
 function csvRow(posting: Posting): string {
@@ -88,8 +96,8 @@ function jsonLine(posting: Posting): string {
   return `${escapedLine(JSON.stringify(posting))}\n`;
 }
 
-function journalEntry(transaction: AccountTransaction, day: string): string {
-  const postings = postingsOf(transaction);
+function journalEntry(transaction: AccountTransaction, { day, signs }: EntryOptions): string {
+  const postings = postingsOf(transaction, signs === 'debit-positive' ? -1n : 1n);
   const names = needsMarker(transaction) ? (['reverses', 'partlyReverses', 'reinstates'] as const) : [];
   const links = names.flatMap((name) => (postings[0]?.[name] ?? []).map((id) => [name, id] as const));
   const tags = [...Object.entries(transaction.tags ?? {}), ...links].map(

@@ -154,6 +154,11 @@ export const EXPORT = command('export', 'Print every posting with its value date
   since: text('First value date, inclusive, e.g. 2026-01-01'),
   until: text('Last value date, exclusive'),
   tag: TAG_FILTER,
+  signs: {
+    type: 'string',
+    describe: "Required with -o hledger: debit-positive inverts the ledger's balances, and credit-positive keeps them",
+    choices: ['debit-positive', 'credit-positive'],
+  },
   'time-zone': text('Time zone of --since, --until and the days of a journal, e.g. Europe/Berlin (LEDGERLINE_TIME_ZONE; default UTC)'),
   ...CONNECTION,
   output: { ...SHARED.output, describe: 'Output format', choices: ['csv', 'ndjson', 'hledger'], default: 'csv' },

@@ -1,9 +1,11 @@
 // `ledgerline accounts export`: streams every posting of a partition in log order, selected by value date and by tag.
 
+import type { Accounts } from '@ledgerline/client';
+import { decimalText } from '../../../rpc/formats/amounts.ts';
 import { descriptionOf, EXPORT_FORMATS } from '../../../rpc/formats/posting-export.ts';
 import { escapedText } from '../../../rpc/formats/printable.ts';
 import { type TimeZone, UTC, wallClockAt } from '../../../rpc/formats/time-zone.ts';
-import { type ExitCode, usageError } from '../../shared/exit.ts';
+import { type CommandError, type ExitCode, usageError } from '../../shared/exit.ts';
 import { FUTURE_DATE_MS_MAX, parseDate } from '../../shared/written-dates.ts';
 import type { CommandContext } from '../common/context.ts';
 import type { ArgumentsOf } from '../common/declaration.ts';
@@ -14,6 +16,8 @@ import { searchProgressText, withReport } from './report.ts';
 
 /** Output is written in chunks of this size, each after the previous one has been consumed. */
 const CHUNK_CHARACTERS = 65_536;
+/** The accounts among which a hint searches for one with a balance. */
+const SAMPLE_ACCOUNTS_MAX = 1_000;
 
 export async function runExport(args: ArgumentsOf<typeof EXPORT>, context: CommandContext): Promise<ExitCode> {
   const format = EXPORT_FORMATS[args.output];
@@ -21,6 +25,8 @@ export async function runExport(args: ArgumentsOf<typeof EXPORT>, context: Comma
   const since = parseBound(args.since, { flag: '--since', timeZone }) ?? Number.NEGATIVE_INFINITY;
   const until = parseBound(args.until, { flag: '--until', timeZone }) ?? Number.POSITIVE_INFINITY;
   if (since > until) throw usageError('--since is later than --until', 'swap them');
+  const isJournal = args.output === 'hledger';
+  if (!isJournal && args.signs !== undefined) throw usageError('--signs applies only to -o hledger', 'omit it');
   const tags = parseTags(args.tag);
   const { streams, writeBytes, isStdoutTerminal } = context;
   const write = async (text: string): Promise<void> => {
@@ -28,6 +34,7 @@ export async function runExport(args: ArgumentsOf<typeof EXPORT>, context: Comma
     else await (writeBytes === undefined ? streams.out(text) : writeBytes(Buffer.from(text)));
   };
   return withReport({ ...args, output: 'table' }, context, async ({ accounts, render, progress, signal }) => {
+    if (isJournal && args.signs === undefined) throw await missingSignsError(accounts, signal);
     // A posting may be backdated by any amount, so only the start of the range narrows the read.
     const start = since > FUTURE_DATE_MS_MAX ? new Date(since - FUTURE_DATE_MS_MAX) : undefined;
     let text = format.header;
@@ -40,7 +47,7 @@ export async function runExport(args: ArgumentsOf<typeof EXPORT>, context: Comma
       if (legs.length === 0 || effectiveAt < since || effectiveAt >= until) continue;
       if (descriptionOf(transaction) === undefined) omitted++;
       const exported = transaction.refundedLegs ? { ...transaction, originalLegs: await originalLegs.of(transaction) } : transaction;
-      text += format.text(exported, wallClockAt(effectiveAt, timeZone).toISOString().slice(0, 10));
+      text += format.text(exported, { day: wallClockAt(effectiveAt, timeZone).toISOString().slice(0, 10), signs: args.signs });
       if (text.length < CHUNK_CHARACTERS) continue;
       if (isStdoutTerminal) progress.clear();
       await write(text);
@@ -50,6 +57,21 @@ export async function runExport(args: ArgumentsOf<typeof EXPORT>, context: Comma
     await write(text);
     if (omitted > 0) render.note(`warning: the data of ${omitted} transactions is not exported, because it is binary or too long`);
   });
+}
+
+/** Books can follow either convention, and the wrong one shows a loss as a profit. */
+async function missingSignsError(accounts: Accounts, signal: AbortSignal): Promise<CommandError> {
+  let shown = { id: 'an account with a balance of 1.00', balance: 100n, asset: 'EUR/2' };
+  for await (const account of accounts.list({ limit: SAMPLE_ACCOUNTS_MAX, signal })) {
+    if (account.balance === 0n) continue;
+    shown = { ...account, id: `'${account.id}'` };
+    break;
+  }
+  const { id, balance, asset } = shown;
+  return usageError(
+    'a journal needs --signs',
+    `pass --signs debit-positive if the money in your bank is a negative balance, as in the manual: hledger then shows ${id} as ${decimalText(-balance, asset)}. Pass --signs credit-positive for books that were imported from hledger: it then shows ${decimalText(balance, asset)}`,
+  );
 }
 
 function parseBound(

@@ -73,7 +73,7 @@ test('a journal keeps its dates and balances on the way into Ledgerline and back
   const postings = await file(printed, 'postings.csv');
   const { committed } = await json('import --postings --open-accounts', postings);
   assert.equal((await json('import --postings', postings)).duplicates, committed);
-  const exported = await file(await out('accounts export -o hledger'), 'exported.journal');
+  const exported = await file(await out('accounts export -o hledger --signs credit-positive'), 'exported.journal');
 
   for (const day of CUTOFFS) {
     const expected = await hledgerBalances(original, `--infer-equity --end ${day}`);
@@ -96,7 +96,10 @@ test('hledger reads ids, assets and tags that contain its own syntax', { skip },
   await accounts.open([...ids, 'source'].map((id) => ({ id, asset, min: null })));
   const legs = ids.map((to) => ({ from: 'source', to, amount: 15n }));
   await accounts.transfer({ key: 'a) ; b', type: 'x;y', legs, tags: { 'my tag': 'a, b:c', date: '1999-01-01' }, effectiveAt: new Date(0) });
-  const rows = await hledger(await file(await out('accounts export -o hledger'), 'a.journal'), 'print tag:my%20tag');
+  const rows = await hledger(
+    await file(await out('accounts export -o hledger --signs credit-positive'), 'a.journal'),
+    'print tag:my%20tag',
+  );
   const decoded = rows.map((row) =>
     [row.date, row.code, row.account, row.amount, row.commodity].map((cell = '') => decodeURIComponent(cell)),
   );

@@ -184,7 +184,10 @@ test('the commands work for a scoped certificate, and print nothing in place of 
     const [line] = JSON.parse(await out('accounts statement wallets:1 -o json'));
     assert.deepEqual([line.amount, 'key' in line], ['5000', false]);
     assert.match(await out('accounts export'), /\noffset \d+,[^,]+,source,-50.00,-5000,EUR\/2,.*\ncard:2,[^,]+,fees,0.10,/s);
-    assert.match(await out('accounts export -o hledger'), /^[\d-]+ \(offset \d+\) ledgerline.account.transfer\n +source +-50.00 EUR$/m);
+    assert.match(
+      await out('accounts export -o hledger --signs credit-positive'),
+      /^[\d-]+ \(offset \d+\) ledgerline.account.transfer\n +source +-50.00 EUR$/m,
+    );
     for (const more of ['totals', 'tree', 'statement wallets:1', 'statement wallets:1 -o csv', 'transactions -o json', 'export -o ndjson'])
       await out(`accounts ${more}`);
   });

@@ -354,8 +354,8 @@ test('an export of postings identifies a transaction of another caller by its of
   context.after(() => scoped.close());
   const { value } = await scoped.accounts().transactions({ since: offset })[Symbol.asyncIterator]().next();
   for (const { text } of Object.values(EXPORT_FORMATS)) {
-    assert.ok(text(value, '2026-01-01').includes(`offset ${offset}`));
-    assert.doesNotMatch(text(value, '2026-01-01'), /secret|undefined/);
+    assert.ok(text(value, { day: '2026-01-01' }).includes(`offset ${offset}`));
+    assert.doesNotMatch(text(value, { day: '2026-01-01' }), /secret|undefined/);
   }
 });
 

@@ -31,11 +31,21 @@ test('--since and --until select by value date, and --tag by tag', async (contex
   assert.deepEqual(await ids('--since 2020-01-01 --until 2020-02-01 --time-zone Europe/Berlin'), ['first', 'dec']);
   assert.deepEqual(await ids('--tag order=none'), []);
   assert.equal(
-    await out('accounts export --tag order=dec --time-zone Europe/Berlin -o hledger'),
+    await out('accounts export --tag order=dec --time-zone Europe/Berlin -o hledger --signs credit-positive'),
     'decimal-mark .\n\n2020-01-01 (dec) ledgerline.account.transfer\n    ; order:dec\n    bank  -0.05 EUR\n    alice  0.05 EUR\n',
   );
   for (const flags of ['-o xlsx', '--since 01/02/2020', '--since 2020-02-01 --until 2020-01-01', '--tag order'])
     assert.equal((await run(`accounts export ${flags}`)).code, 2, flags);
+});
+
+test('a journal needs its signs, and the error shows both for an account', async (context) => {
+  const { accounts, out, run } = await openBank(context);
+  await accounts.transfer({ key: 'deposit', from: 'bank', to: 'shop', amount: 5n });
+  const { code, out: printed, err } = await run('accounts export -o hledger');
+  assert.deepEqual([code, printed], [2, '']);
+  assert.match(err, /--signs debit-positive .*'bank' as 0\.05\. .*--signs credit-positive .* -0\.05/);
+  assert.match(await out('accounts export -o hledger --signs debit-positive'), /bank {2}0\.05 EUR\n {4}shop {2}-0\.05 EUR\n$/);
+  assert.equal((await run('accounts export --signs debit-positive')).code, 2);
 });
 
 test('CSV and NDJSON are read back with the same keys, legs, dates and tags, and no cell is a formula', async (context) => {

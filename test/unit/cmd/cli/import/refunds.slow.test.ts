@@ -170,7 +170,7 @@ test('statements and journals show the links', async (context) => {
     lines.map((cells) => cells.slice(11).join()),
     ['reverses,partlyReverses,reinstates', ',,', ',pay,', ',,part'],
   );
-  assert.match(await source.out('accounts export -o hledger'), /; partlyReverses:pay\n.*; reinstates:part\n/s);
+  assert.match(await source.out('accounts export -o hledger --signs credit-positive'), /; partlyReverses:pay\n.*; reinstates:part\n/s);
 });
 
 test('an export with refunds has the marker on which an importer without them fails', async (context) => {

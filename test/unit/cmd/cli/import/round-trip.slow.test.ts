@@ -103,7 +103,7 @@ test('the reversal of a payment that was declined refunds nothing', async (conte
 test('the journal of an export has the description of each transaction', async (context) => {
   const { accounts, out } = await openBank(context);
   await accounts.transfer({ key: 'pay', type: 'rent.v1', from: 'bank', to: 'shop', amount: 100n, data: 'May; late' });
-  assert.match(await out('accounts export -o hledger'), /^\S+ \(pay\) rent\.v1 \| May%3B late$/m);
+  assert.match(await out('accounts export -o hledger --signs credit-positive'), /^\S+ \(pay\) rent\.v1 \| May%3B late$/m);
 });
 
 test('equal legs of an export are not copies, but those of overlapping exports are', async (context) => {
@@ -123,5 +123,8 @@ test('equal legs of an export are not copies, but those of overlapping exports a
   assert.match((await load(ndjson + ndjson)).err, /BAD_LINE: .*--equal-rows once/);
   assert.match((await load(unnumbered + ndjson, once)).err, /BAD_LINE: .*two exports/);
   assert.match((await load(unnumbered, `${once} --dry-run`)).err, /may be equal legs, and only one is posted/);
-  assert.match(await source.out('accounts export -o hledger'), /shop {2}0.05 EUR\n.*\n {4}shop {2}0.05 EUR {2}; leg 1\n/);
+  assert.match(
+    await source.out('accounts export -o hledger --signs credit-positive'),
+    /shop {2}0.05 EUR\n.*\n {4}shop {2}0.05 EUR {2}; leg 1\n/,
+  );
 });
