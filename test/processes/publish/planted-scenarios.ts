@@ -46,10 +46,10 @@ export async function repairedStream(context: CleanupScope, rig: Rig<TestNats>):
   const loss = async () => (await shop.partitions())[0]?.loss;
   const publishAndRecreate = async (offsets: readonly number[]) => {
     const instance = shop.start();
-    await shop.catchesUp();
+    await shop.waitFor('it catches up or stops', async () => (await loss()) !== undefined || shop.isCaughtUp());
     await instance.stop();
-    assert.deepEqual(offsetsOf(await shop.destination.read()), offsets);
     assert.equal(await loss(), undefined, 'the status shows a loss');
+    assert.deepEqual(offsetsOf(await shop.destination.read()), offsets);
     await rig.broker.call('STREAM.DELETE.repaired');
     await rig.broker.create('repaired');
   };
