@@ -77,8 +77,9 @@ test('a replay brings back each payment of the last release', OPTIONS, async (t)
   const site = await startSite(t);
   await payWithRelease(t, site.cluster.url);
   for (const hold of ['zero', 'unset-expiry']) await expiryOf(site.accounts, hold);
+  // Without legs, the value date is only the time of the commit.
   const contentOf = async () =>
-    (await writesOf(site.ledger)).map(({ key, type, legs, holds, effectiveAt }) => ({ key, type, legs, holds, effectiveAt }));
+    (await writesOf(site.ledger)).map(({ key, type, legs, holds, effectiveAt }) => [key, type, legs, holds, legs?.length && effectiveAt]);
   const [books, content] = [await booksOf(site.ledger), await contentOf()];
   const { source } = await site.lose();
   assert.equal((await contentOf()).length, 1);
