@@ -24,7 +24,7 @@ export const REFUSAL_BUGS = {
   'refusal-reported-as-failure': {
     story: 'A refused write has the outcome none, so a service pays again under another key.',
     file: `${SDK}/input/refused-write.js`,
-    find: "outcome: 'unknown'",
+    find: 'unknownHint: refusedWriteHint(refusal)',
     replace: "outcome: 'none'",
     unit: NEVER_REPEATS,
   },

@@ -3,7 +3,8 @@
 import type { Random } from '../../cmd/shared/random.ts';
 import { AHEAD_MS_MAX, type Books, type Tags } from './account-books.ts';
 
-export const YEAR_1 = -62_135_596_800_000;
+/** The earliest value date of the tests. The SDK refuses the first day of that year as an unset time. */
+export const YEAR_1 = Date.parse('0001-01-03T00:00:00Z');
 const DAY_MS = 86_400_000;
 /** A prefix of another name, multi-byte characters, an unsafe property name, and the longest name. */
 const RARE_NAMES = ['a', 'ab', 'é', '__proto__', '7', 'n'.repeat(32)];

@@ -264,7 +264,7 @@ describe('the rows of a mirror', { skip: needs('PostgreSQL') }, () => {
     const { ledger } = testing;
     const accounts = ledger.accounts();
     const assets = ['JPY', 'X/0', 'X/18', 'X/99', 'X/100'];
-    const effectiveAt = new Date('0001-01-01T00:00:00.001Z');
+    const effectiveAt = new Date('0001-01-02T00:00:00.001Z');
     for (const asset of assets) {
       await accounts.open([`from ${asset}`, `to ${asset}`].map((id) => ({ id, asset, min: -COUNTER_MAX, max: COUNTER_MAX })));
       await accounts.transfer({ key: asset, from: `from ${asset}`, to: `to ${asset}`, amount: COUNTER_MAX, effectiveAt });
@@ -282,7 +282,7 @@ describe('the rows of a mirror', { skip: needs('PostgreSQL') }, () => {
     const db = await mirrorOf(testing);
     assert.equal(
       await db.psql(['--command', "SELECT amount, effective_at FROM ledger.postings WHERE side = 'debit' ORDER BY log_offset"]),
-      assets.map((asset) => `${decimalOf(-COUNTER_MAX, asset.replace('/100', ''))}|0001-01-01 00:00:00.001+00\n`).join(''),
+      assets.map((asset) => `${decimalOf(-COUNTER_MAX, asset.replace('/100', ''))}|0001-01-02 00:00:00.001+00\n`).join(''),
     );
     assert.equal(
       await db.psql(['--command', 'SELECT expires_at FROM ledger.holds ORDER BY id']),

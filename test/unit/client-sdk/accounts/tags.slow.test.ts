@@ -138,7 +138,7 @@ test('tags have limits, and bad input names the next step', async (t) => {
 
 test('a misspelled or unsupported option is rejected', async (t) => {
   const { accounts, ledger } = await bankOf(t);
-  const follow = { name: 'n', store: memoryStore(), handle: () => {}, apply: () => {}, clear: () => {} };
+  const follow = { name: 'n', store: memoryStore() };
   const calls: ((options: object) => unknown)[] = [
     (options) => accounts.transfer({ key: 'k', ...PAY, ...options }),
     (options) => accounts.get('alice', options),
@@ -149,26 +149,17 @@ test('a misspelled or unsupported option is rejected', async (t) => {
     (options) => accounts.statement('alice', options),
     (options) => accounts.transaction('deposit', options),
     (options) => accounts.transactions(options),
+    (options) => ledger.begin({ type: 't', ...options }),
+    (options) => ledger.transact({ type: 't', ...options }, () => 1),
     (options) => ledger.tail(options),
-    (options) => ledger.view({ ...follow, ...options }),
-    (options) => ledger.consume({ ...follow, ...options }),
+    (options) => ledger.view({ ...follow, apply: () => {}, clear: () => {}, ...options }),
+    (options) => ledger.consume({ ...follow, handle: () => {}, ...options }),
   ];
   for (const call of calls) {
     for (const name of ['tag', 'Tags', 'effective_before', 'effective_at', 'effectiveDate', 'valueDate'])
       await assert.rejects(async () => call({ [name]: 'x' }), { code: 'INVALID', message: new RegExp(`\`${name}\``) }, String(call));
   }
   await assert.rejects(accounts.totals({ tags: ORDER } as object), { code: 'INVALID', message: /unknown option `tags`/ });
-});
-
-test('begin and transact ignore the other fields of a record that is spread into their options, as released', async (t) => {
-  const { ledger } = await bankOf(t);
-  const record = { tag: 'x', valueDate: '2026-01-30', effectiveRate: 1 };
-  const first = await ledger
-    .begin({ type: 't', key: 'a', ...record })
-    .put('k', '1')
-    .commit();
-  const { receipt } = await ledger.transact({ type: 't', key: 'b', ...record }, (run) => run.put('k', '2'));
-  assert.equal(receipt?.offset, first.offset + 1);
 });
 
 test('tags and the value date are part of the request, but their order and empty values are not', async (t) => {

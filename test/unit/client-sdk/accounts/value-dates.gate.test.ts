@@ -9,7 +9,8 @@ const JANUARY = new Date('2030-01-15T00:00Z');
 const FEBRUARY = new Date('2030-02-01T00:00Z');
 const NOW = new Date('2030-03-01T00:00Z');
 const BEFORE_1970 = new Date('1969-07-20T00:00Z');
-const FIRST = new Date('0001-01-01T00:00Z');
+/** The day before is refused as an unset time. */
+const FIRST = new Date('0001-01-02T00:00Z');
 const shifted = (date: Date, ms: number): Date => new Date(date.getTime() + ms);
 
 /** `shop` receives 1, 2, 4 + 8 and 16 at the offsets 3 to 6. By value date, their order is 4 + 8, 16, 2, 1. */
@@ -58,7 +59,8 @@ test('a value date is a Date from the year 1 to a minute after the time of the c
   for (const given of ['2030-01-15', JANUARY.getTime()])
     await assert.rejects(pay(given), { code: 'INVALID', message: /`new Date\(value\)`/ });
   for (const given of [null, new Date(Number.NaN)]) await assert.rejects(pay(given), { code: 'INVALID', message: /expected a valid Date/ });
-  await assert.rejects(pay(shifted(FIRST, -1)), { code: 'INVALID', message: /years 1 to 9999/ });
+  await assert.rejects(pay(shifted(FIRST, -1)), { code: 'INVALID', message: /unset time/ });
+  await assert.rejects(pay(new Date('0000-12-31T00:00Z')), { code: 'INVALID', message: /years 1 to 9999/ });
   await assert.rejects(pay(new Date(memory.clock.now() + 90_000)), { code: 'INVALID', outcome: 'none', message: /more than a minute/ });
   await pay(new Date(memory.clock.now() + 59_000));
   await accounts.transfer({ key: 'first', ...PAY, effectiveAt: FIRST });
