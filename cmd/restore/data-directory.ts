@@ -12,7 +12,7 @@ import { TEMPORARY_SUFFIX } from '../../log/disk/small-file.ts';
 import { LogError, unless } from '../../log/format/errors.ts';
 import { withoutSystemFiles } from '../../log/format/system-files.ts';
 import { readArchiveSource } from '../../log/identity/archive-source-file.ts';
-import { RESTORED_FROM_FILE, type RestoredFrom, readOrigin } from '../../log/identity/backup-markers-file.ts';
+import { isCompleteAs, RESTORED_FROM_FILE, readOrigin } from '../../log/identity/backup-markers-file.ts';
 import { GENESIS_FILE } from '../../log/identity/genesis-file.ts';
 import { IDENTITY_FILE, loadIdentity } from '../../log/identity/identity-file.ts';
 import { findLockHolder } from '../../log/inspect/in-use.ts';
@@ -81,11 +81,6 @@ async function checkCanLock(data: string, partitions: number): Promise<void> {
 export async function isRestored({ node }: ServerConfig, history: HistorySource, { isDrill }: Kind): Promise<boolean> {
   const { restoredFrom, isInUse } = await earlierAttempt(node);
   return !isInUse && isCompleteAs(restoredFrom, { isDrill }) && restoredFrom?.digest === historyDigest(history);
-}
-
-/** Whether the marker is that of a complete restore of this kind. Its digest does not cover the kind. */
-export function isCompleteAs(restoredFrom: RestoredFrom | undefined, { isDrill }: Kind): boolean {
-  return restoredFrom?.isComplete === true && restoredFrom.isPaused === true && (restoredFrom.isDrill === true) === isDrill;
 }
 
 async function earlierAttempt({ id, data }: ServerConfig['node']) {

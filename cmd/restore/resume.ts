@@ -77,7 +77,7 @@ export async function resumeCluster(
   return { resumed: paused, overridden: blocking.map(({ text }) => text) };
 }
 
-/** The error with which `resumeCluster` would refuse a missing or unfinished reconciliation, if any. It writes nothing. */
+/** The error with which `resumeCluster` would refuse an unreconciled cluster, if any. It writes nothing. */
 export async function reconciliationRefusal(client: Client): Promise<CommandError | undefined> {
   const objections: Objection[] = [];
   for (const partition of await pausedPartitions(client))

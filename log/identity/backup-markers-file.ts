@@ -57,6 +57,11 @@ export async function readOrigin(disk: Disk, directory: string, names: ReadonlyS
   };
 }
 
+/** Whether the marker is that of a complete, paused restore of this kind. Its digest does not cover the kind. */
+export function isCompleteAs(restoredFrom: RestoredFrom | undefined, { isDrill }: { readonly isDrill: boolean }): boolean {
+  return restoredFrom?.isComplete === true && restoredFrom.isPaused === true && (restoredFrom.isDrill === true) === isDrill;
+}
+
 /** Writes the marker durably. */
 export async function writeBackupOf(disk: Disk, directory: string, cluster: string): Promise<void> {
   await write(disk, { directory, name: BACKUP_OF_FILE }, `ledgerline backup-of ${VERSION}\ncluster ${cluster}\n`);

@@ -30,8 +30,8 @@ export function negotiateProtocol(node: NodeService, hello: ClientHello | undefi
 }
 
 /**
- * Keeps drills and production apart, for clients of every release. `servesDrillClients` exempts a restored cluster whose
- * genesis does not record that it is a drill. Throws `CallFailure`.
+ * Keeps drills and production apart, for clients of every release. `servesDrillClients` exempts a restored cluster
+ * whose genesis does not record that it is a drill. Throws `CallFailure`.
  */
 export function checkDrill({ id, genesis }: NodeService, { asksForDrill, servesDrillClients }: DrillCall): void {
   if (genesis.drill && !asksForDrill)

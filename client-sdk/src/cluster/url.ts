@@ -38,7 +38,7 @@ export function parseUrl(url: string): string[] {
   return [...parseTarget(url).addresses];
 }
 
-/** The parameters that are true. The error does not quote the query: it may hold a secret that was meant for another URL. */
+/** The parameters that are true. The error does not quote the query, which may hold a secret of another URL. */
 function enabledIn(query: string): string[] {
   const parameters = [...new URLSearchParams(query)];
   if (parameters.some(([name, value]) => !PARAMETERS.includes(name) || (value !== 'true' && value !== 'false')))

@@ -18,6 +18,7 @@ import { rolloutSpec } from '../../../cmd/install/kubernetes/rollout.ts';
 import { releaseSpec } from '../../../cmd/install/kubernetes/spec.ts';
 import { schema } from '../../../cmd/server/config-schema.ts';
 import { parseConfig } from '../../../cmd/server/server-config.ts';
+import { RETIRED_NODE_KEYS } from '../../../cmd/shared/retired-names.ts';
 import { MEMBERS_MAX } from '../../../consensus/vocabulary/limits.ts';
 import { yamlIn } from '../../support/page.ts';
 import { needs } from '../../support/prerequisites.ts';
@@ -78,7 +79,8 @@ test('`config` accepts the keys of node.yaml, except those that the chart sets',
       (section.propertyNames?.enum ?? Object.keys(section.properties)).map((key: string) => `${name}.${key}`),
     );
   const expected = keysOf(z.toJSONSchema(schema, { io: 'input', unrepresentable: 'any' })).filter((key) => !setByChart.test(key));
-  assert.deepEqual(keysOf(JSON.parse(read('chart/values.schema.json')).properties.config).sort(), expected.sort());
+  const retired = RETIRED_NODE_KEYS.map(({ name }) => name);
+  assert.deepEqual(keysOf(JSON.parse(read('chart/values.schema.json')).properties.config).sort(), [...expected, ...retired].sort());
 });
 
 describe('the rendered chart', { skip: needs('Helm') }, () => {
@@ -183,7 +185,7 @@ describe('the rendered chart', { skip: needs('Helm') }, () => {
     const manifests = render({ ...FULL, ...common, podSecurityContext, restore: RESTORE, gateway: { nodeSelector: {} } });
     assert.doesNotMatch(JSON.stringify(manifests), /"(runAsUser|runAsGroup|fsGroup)":\d/);
     for (const { id, spec, labels } of podsOf(manifests)) {
-      const nodeSelector = id.endsWith('gateway') ? undefined : common.nodeSelector;
+      const nodeSelector = /-(gateway|reconcile)$/.test(id) ? undefined : common.nodeSelector;
       assert.deepEqual([spec.nodeSelector, spec.imagePullSecrets, labels.team], [nodeSelector, common.imagePullSecrets, 'payments'], id);
     }
   });

@@ -70,7 +70,8 @@ test('beyond loopback, a node needs TLS or an explicit acceptance, and the check
     assert.match(err, /CONFIG: .*has no tls section.*LEDGERLINE_PLAINTEXT=accepted/s);
   }
   const served = await runProgram(MAIN, 'serve', '--config', file);
-  assert.deepEqual([served.code, /has no tls section/.test(served.text), await readdir(directory)], [2, true, ['node.yaml']]);
+  assert.match(served.text, /has no tls section/);
+  assert.deepEqual([served.code, await readdir(directory)], [2, ['node.yaml']]);
   for (const sections of [{}, { listen, tls }, { listen, tls: { ...tls, plain: 'accepted' } }]) assert.equal((await run(sections)).code, 0);
   assert.equal((await run({ listen }, { LEDGERLINE_PLAINTEXT: 'accepted' })).code, 0);
 });
