@@ -99,11 +99,11 @@ test('an archive of the last release is packed, and both versions restore it', {
       keyFile,
       '--to',
       `1:${last.offset}`,
-      '--drill',
+      ...(program === MAIN ? ['--drill'] : []),
       '--config',
       restored.configFile('n1'),
     );
-    await liftDrill(restored.dataDirectory('n1'));
+    if (program === MAIN) await liftDrill(restored.dataDirectory('n1'));
     await new Payments(payments.of(1, last.offset)).checkComplete(await startNodes(cleanups, restored));
     await restored.stop();
     return text;
