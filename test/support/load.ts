@@ -375,12 +375,14 @@ export async function checkHealthy(cluster: DevCluster, ledger: Ledgerline, onAt
 export async function checkSnapshots(cluster: DevCluster): Promise<void> {
   const commands = commandsOf(cluster);
   for (const _ of ['one to replace the damaged one', 'one to drop it']) {
-    const taken = (await commands.json('snapshot', 'now')) as { nodes: { snapshot: { stateDigest: string; fileDigest: string } | null }[] };
+    const taken = (await commands.json('snapshot', 'now', '--partition', '1')) as {
+      nodes: { snapshot: { stateDigest: string; fileDigest: string } | null }[];
+    };
     for (const digest of ['stateDigest', 'fileDigest'] as const) {
       const digests = taken.nodes.map(({ snapshot }) => snapshot?.[digest]);
       assert.deepEqual(digests, Array(digests.length).fill(digests[0] ?? 'one on every node'), digest);
     }
   }
-  const verified = await commands.run('snapshot', 'verify');
+  const verified = await commands.run('snapshot', 'verify', '--partition', '1');
   assert.equal(verified.code, 0, verified.out + verified.err);
 }
