@@ -162,9 +162,15 @@ export function gatewayHint({ status, hint }: { readonly status: number; readonl
   return isWrite && [401, 403, 413, 429].includes(status) ? hint + EARLIER_ATTEMPT : hint;
 }
 
+export interface HttpRefusal extends Refusal {
+  /** The key to resolve, if the caller does not know it. */
+  readonly key?: string;
+}
+
 /** For a write that is refused before it is sent, but may have committed earlier. */
-export function refusalHint(refusal: Refusal, { partition, caller }: FailedRequest, key?: KeyInput): string {
-  return refusedWriteHint(refusal, `call ${resolveRoute(key?.partition ?? partition ?? 1, caller?.role === 'scoped')}`);
+export function refusalHint(refusal: HttpRefusal, { partition, caller }: FailedRequest, key?: KeyInput): string {
+  const route = resolveRoute(key?.partition ?? partition ?? 1, caller?.role === 'scoped');
+  return refusedWriteHint(refusal, `call ${refusal.key === undefined ? route : route.replace('KEY', encodeURIComponent(refusal.key))}`);
 }
 
 export function httpHint(error: LedgerlineError, { isWrite, partition = 1, hints, caller }: FailedRequest): string {

@@ -36,8 +36,8 @@ function isJoined(value: string): boolean {
 }
 
 function joined(key: string): Problem {
-  const detail = `the header Idempotency-Key was sent several times, and joined into another key, which is ${encodeURIComponent(key)} in a URL`;
-  return new Problem('INVALID', detail, { refusal: { subject: 'key', advice: 'send the header once' } });
+  const detail = `the header Idempotency-Key was sent several times, and joined into the key ${JSON.stringify(key)}`;
+  return new Problem('INVALID', detail, { refusal: { subject: 'key', advice: 'send the header once', key } });
 }
 
 /**

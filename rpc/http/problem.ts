@@ -2,10 +2,19 @@
 // a caller sees: a 4xx never hides a write that may have committed, and a 5xx never claims that a write did not. A 4xx
 // has an unknown outcome only for WOULD_DECLINE, and for a refusal of a request that another gateway may have committed.
 import { type ErrorCode, LedgerlineError } from '@ledgerline/client';
-import { type Refusal, refusalOf } from '@ledgerline/client/internal';
+import { refusalOf } from '@ledgerline/client/internal';
 import type { z } from 'zod';
 import { bytesMember } from '../formats/bytes-text.ts';
-import { CORRECT_REQUEST, type FailedRequest, gatewayHint, httpHint, RETRY_READ, RETRY_WRITE, refusalHint } from './hints.ts';
+import {
+  CORRECT_REQUEST,
+  type FailedRequest,
+  gatewayHint,
+  type HttpRefusal,
+  httpHint,
+  RETRY_READ,
+  RETRY_WRITE,
+  refusalHint,
+} from './hints.ts';
 import { declineFields, type ProblemDocument } from './response-schemas.ts';
 
 export const PROBLEM_TYPE = 'application/problem+json';
@@ -64,7 +73,7 @@ interface ProblemDetails {
   readonly headers?: Readonly<Record<string, string>> | undefined;
   readonly offset?: number | undefined;
   /** Set instead of `hint` if an earlier release, or a gateway with other settings, would commit the write. */
-  readonly refusal?: Refusal | undefined;
+  readonly refusal?: HttpRefusal | undefined;
 }
 
 /** An error of the gateway. On a write, throw one with a 4xx code only before anything is sent to the cluster. */
@@ -75,7 +84,7 @@ export class Problem extends Error {
   readonly hint: string;
   readonly headers: Readonly<Record<string, string>>;
   readonly offset: number | undefined;
-  readonly refusal: Refusal | undefined;
+  readonly refusal: HttpRefusal | undefined;
 
   constructor(code: ProblemCode, detail: string, { refusal, hint = refusal?.advice, headers = {}, offset }: ProblemDetails = {}) {
     super(detail);

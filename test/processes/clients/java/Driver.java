@@ -243,9 +243,11 @@ public final class Driver {
     String id = args.text("id");
     String prefix = args.text("prefix");
     return switch (method) {
-      case "open" -> ledger.open(NewAccounts.of(args.list("accounts", one ->
-          NewAccount.of(one.text("id"), one.text("asset"))
-              .withMin(one.limit("min")).withMax(one.limit("max")).withMetadata(one.map("metadata")))));
+      case "open" -> ledger.open(NewAccounts.of(args.list("accounts", one -> {
+        var account = NewAccount.of(one.text("id"), one.text("asset"))
+            .withMin(one.limit("min")).withMetadata(one.map("metadata"));
+        return one.json.has("max") ? account.withMax(one.limit("max")) : account;
+      })));
       case "update" -> ledger.update(key, id, AccountUpdate.create()
           .withMin(args.limit("min")).withMax(args.limit("max")).withMetadata(args.map("metadata"))
           .withStatus(args.get("status", text -> AccountUpdate.Status.valueOf(text.toUpperCase(Locale.ROOT)))));
@@ -258,7 +260,7 @@ public final class Driver {
       case "hold" -> ledger.hold(key, NewHold.of(args.text("from"), args.text("to"), args.amount()).withId(id));
       case "adjust" -> ledger.adjust(key, Adjustment.of(args.text("hold"), new BigInteger(args.text("by"))));
       case "capture" -> ledger.capture(key,
-          Capture.of(args.text("hold")).withAmount(args.amount()).withKeepRest(args.get("keepRest", Boolean::valueOf)));
+          withFields(Capture.of(args.text("hold")), args, "amount", "keepRest"));
       case "release" -> ledger.release(key, Release.of(args.text("hold")));
       case "reverse" -> ledger.reverse(key, refund(Reversal::of, args));
       case "submit" -> ledger.submit(key, NewTransaction.of(args.text("type")).withData(args.text("data"))

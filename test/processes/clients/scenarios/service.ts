@@ -1,5 +1,5 @@
 // What happens around the calls of a service: task queues, its own timeouts, renewed certificates and faulty keys.
-import { PAY, POSITIVE, problem, RESET_AFTER_COMMIT, type Scenario, type Step, type TlsFiles, UNFUNDED } from './scenario.ts';
+import { LEG, PAY, POSITIVE, problem, RESET_AFTER_COMMIT, type Scenario, type Step, type TlsFiles, UNFUNDED } from './scenario.ts';
 
 /** On the client of partition 1. */
 const RESOLVE_ERROR = { method: 'resolveError', args: { error: '<last error>' } };
@@ -30,8 +30,36 @@ export const PAID_ELSEWHERE: Scenario = {
   ],
 };
 
+const post = (key: string, body: object) => ({ method: 'request', key, args: { method: 'POST', path: '/v1/transfers', body } });
+const refusal = (text: RegExp) => ({ attemptsMax: 1, error: { kind: 'Unsettled', code: 'INVALID', retryable: false, text } });
+
+/** It also runs with the clients of the last release, which must report these errors without a retry. */
+export const REFUSED_WRITES: Scenario = {
+  name: 'refused-writes',
+  steps: [
+    { ...PAY, key: '@fee:undefined', ...refusal(/may already have paid, so first call .*resolve/) },
+    { ...PAY, key: '@k, @k', ...refusal(/may already have paid, so first call .*resolve/) },
+    { ...post('@time', { ...LEG, effectiveAt: '0001-01-01T00:00:00Z' }), ...refusal(/keep the key/) },
+    { ...PAY, key: '@fee-None', faults: [RESET_AFTER_COMMIT], error: HAS_PAID },
+  ],
+  postings: 1,
+};
+
+const revoke = (key: string) => ({ method: 'request', key, args: { method: 'DELETE', path: '/v1/grants/-', query: { name: '@nobody' } } });
+const lookUp = (key: string) => ({ method: 'request', args: { method: 'GET', path: '/v1/keys/-', query: { key } } });
+
 export const SERVICE_SCENARIOS: readonly Scenario[] = [
   PAID_ELSEWHERE,
+  REFUSED_WRITES,
+  {
+    name: 'revocation-in-all-partitions',
+    steps: [
+      revoke('@all'),
+      { ...lookUp('@all'), partition: 2, value: { kind: 'committed' } },
+      { ...revoke('@one'), partition: 1 },
+      { ...lookUp('@one'), partition: 2, value: { kind: 'not-yet' } },
+    ],
+  },
   {
     name: 'serialized-error-of-resolve-in-all-partitions',
     steps: [
@@ -126,10 +154,5 @@ export const SERVICE_SCENARIOS: readonly Scenario[] = [
       ]),
       { ...PAY, key: '@fee:undefined', attemptsMax: 1, error: { kind: 'Unsettled', code: 'INVALID', text: /^(?!.*same key).*resolve/s } },
     ],
-  },
-  {
-    name: 'key-with-missing-value-resent',
-    steps: [{ ...PAY, key: '@fee-None', faults: [RESET_AFTER_COMMIT], error: HAS_PAID }],
-    postings: 1,
   },
 ];

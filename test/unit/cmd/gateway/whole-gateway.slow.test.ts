@@ -1,4 +1,4 @@
-// A gateway in this process: new tokens, strict level 2, and line separators in its output.
+// A gateway in this process: new tokens, refused mistakes, and line separators in its output.
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { writeFile } from 'node:fs/promises';
@@ -13,14 +13,13 @@ import { hashOf, newToken } from '../../../../cmd/gateway/token-file.ts';
 import { CHAIN_START, lineAfter, readLine } from '../../../../cmd/shared/audit/audit-line.ts';
 import { memoryLedger } from '../../../../cmd/testkit/index.ts';
 import { temporaryDirectory } from '../../../support/processes.ts';
-import { collectWarnings } from '../../../support/warnings.ts';
 
 const PAY = { from: 'bank', to: 'shop', amount: '1' };
 const UNSET = '0001-01-01T00:00:00Z';
-const LEVEL_2 = [
-  ['transfers', 'fee:null', PAY, /may already be paid: call `POST \/v1\/keys\/-\/resolve.*before you choose another/],
-  ['transactions', 'NaN', { type: 'a', data: '' }, /may already be paid/],
-  ['transfers', `${{}}`, PAY, /built from an object/],
+const MISTAKES = [
+  ['transfers', 'fee:undefined', PAY, /may already have paid, so first call `POST \/v1\/keys\/-\/resolve/],
+  ['transactions', 'undefined', { type: 'a', data: '' }, /may already have paid/],
+  ['transfers', `${{}}`, PAY, /may already have paid/],
   ['transfers', 'a', { ...PAY, effectiveAt: '0001-01-01T01:00:00.000000+01:00' }, /`effectiveAt`.*unset/],
   ['holds', 'b', { ...PAY, expiresAt: UNSET }, /`expiresAt`.*unset/],
   ['transactions', 'c', { type: 'a', operations: [{ hold: { ...PAY, id: 'c', expiresAt: UNSET } }] }, /`expiresAt`.*unset/],
@@ -31,9 +30,8 @@ const LEVEL_2 = [
     'accounts/shop?effectiveBefore',
     'account-tree?asOf',
     'accounts/shop/statement?until',
-    'account-transactions?since',
-    'log?since',
-    'movements?until=2020-01-01T00:00:00Z&since',
+    'account-transactions?until',
+    'movements?since=2020-01-01T00:00:00Z&until',
   ].map((path) => [`${path}=${UNSET}`, '', undefined, /unset time/] as const),
 ] as const;
 
@@ -88,36 +86,48 @@ test('each request of a connection is authenticated by its own token, which can 
   assert.equal(await who(ann), 401);
 });
 
-test('level 2 refuses absent key parts, unset times, and a token that would be ignored', async (t) => {
-  const { send, statusWith } = await serve(t, {});
-  for (const [path, key, body, pattern] of LEVEL_2) {
+test('absent key parts and unset times are refused', async (t) => {
+  const { send } = await serve(t, {});
+  for (const [path, key, body, pattern] of MISTAKES) {
     const { status, text } = await send(path, key, body);
     assert.equal(status, 400, path);
     assert.match(text, pattern);
+    assert.equal(JSON.parse(text).outcome, key === '' ? 'none' : 'unknown', path);
   }
+  // As the start of a range, an unset time selects what omitting it would.
+  for (const path of ['account-transactions', 'log']) assert.equal((await send(`${path}?since=${UNSET}`, '', undefined)).status, 200);
   const transfers = [{ key: 'a:undefined' }, { key: 'b' }, { key: 'c', effectiveAt: UNSET }].map((item) => ({ ...PAY, ...item }));
   const { results } = JSON.parse((await send('transfer-batches', '', { transfers })).text);
   assert.deepEqual([results[0].error.code, results[1].receipt.offset, results[2].error.code], ['INVALID', 2, 'INVALID']);
-  assert.equal(JSON.parse((await send('keys/-/resolve?key=fee:null', '', {})).text).kind, 'void');
-  assert.deepEqual([await statusWith(newToken()), await statusWith('of-a-proxy')], [400, 200]);
+  assert.equal(JSON.parse((await send('keys/-/resolve?key=fee:undefined', '', {})).text).kind, 'void');
+  assert.deepEqual([results[0].error.status, results[0].error.outcome], [400, 'unknown']);
 });
 
-test('a refused retry warns of the earlier attempt, which can still be resolved, read and reversed', async (t) => {
-  collectWarnings(t);
-  const { ledger, send } = await serve(t, {});
-  const retries = [
-    ['fee:null', PAY],
-    [`fee:${{}}`, PAY],
-    ['time', { ...PAY, effectiveAt: UNSET }],
-    ['token', PAY, { authorization: `Bearer ${newToken()}` }],
-  ] as const;
-  for (const [key, body, headers] of retries) {
-    const { offset } = await ledger.accounts().transfer({ ...PAY, amount: 1n, key });
-    assert.match(JSON.parse((await send('transfers', key, body, headers)).text).hint, /may (already be paid|have committed)/, key);
-    const query = `?key=${encodeURIComponent(key)}`;
-    assert.equal(JSON.parse((await send(`keys/-/resolve${query}`, '', {})).text).offset, offset, key);
-    assert.equal(JSON.parse((await send(`account-transactions/-${query}`, '', undefined)).text).offset, offset, key);
-    assert.equal((await send('reversals', `refund-${offset}`, { of: key })).status, 200, key);
+test('a gateway without authentication refuses a token or a forwarded request, except for its probes', async (t) => {
+  const { url, ledger, get, send } = await serve(t, {});
+  const before = await ledger.committedOffset();
+  const tokens = [`Bearer ${newToken()}`, 'Bearer a.b.c', 'Basic YTpi'].map((authorization) => ({ authorization }));
+  const forwarded = ['Forwarded', 'X-Forwarded-For', 'X-Forwarded-Proto', 'X-Real-IP', 'Via'].map((name) => ({ [name]: 'a' }));
+  for (const headers of [...tokens, ...forwarded]) {
+    const { status, outcome, hint } = JSON.parse((await send('transfers', 'k', PAY, headers)).text);
+    assert.deepEqual([status, outcome, (await get('accounts', headers)).status], [403, 'unknown', 403]);
+    assert.match(hint, /--tokens.*keep the key/);
+    assert.equal((await fetch(`${url}/livez`, { headers })).status, 200);
+  }
+  assert.equal(await ledger.committedOffset(), before);
+  assert.equal((await send('transfers', 'k', PAY, { authorization: '', 'x-request-id': 'a' })).status, 200);
+});
+
+test('a later request under a suspicious key reports that the key has paid, also in a batch', async (t) => {
+  const { send } = await serve(t, {});
+  for (const key of ['fee-None', 'fee:<nil>', 'null-1', 'NaN', 'fee-%!d(MISSING)']) {
+    const { offset } = JSON.parse((await send('transfers', key, PAY)).text);
+    const single = JSON.parse((await send('transfers', key, PAY)).text);
+    const [{ error: item }] = JSON.parse((await send('transfer-batches', '', { transfers: [{ ...PAY, key }] })).text).results;
+    for (const problem of [single, item]) {
+      assert.deepEqual([problem.status, problem.code, problem.offset, problem.duplicate], [409, 'KEY_REUSED', offset, true], key);
+      assert.match(problem.hint, /^(?!.*replaces).*has paid.*an earlier attempt of this request/);
+    }
   }
 });
 

@@ -57,7 +57,7 @@ test('an invalid item of a batch is not mistaken for a null limit, and a long na
 test('a joined Idempotency-Key is refused with the key to resolve, and other keys with commas pay', async () => {
   for (const key of ['k, k', 'k,k', 'k , k,\tk', '"k", "k"', '"k", k', 'Smith, J, Smith, J']) {
     const response = await api.post('/v1/transfers', key, payment('1'));
-    assertProblem(response, [400, 'INVALID'], /joined.*%2C.* in a URL.*first call `POST \/v1\/keys\/-\/resolve.*send the header once/);
+    assertProblem(response, [400, 'INVALID'], /joined.*first call `POST \/v1\/keys\/-\/resolve\?key=\S+%2C.*send the header once/);
     assert.equal(response.json.outcome, 'unknown');
   }
   assertProblem(await api.post('/v1/transfers', `${'k'.repeat(36)}, ${'k'.repeat(36)}`, payment('1')), [400, 'INVALID'], /is repeated/);

@@ -1,4 +1,4 @@
-// Strict level 3 through the gateway and the commands: refunds after a top-up, and empty limits.
+// The gateway and the commands refuse refunds after a top-up, and empty limits.
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { memoryLedger } from '@ledgerline/client/testing';
@@ -15,8 +15,8 @@ async function paidLedger(t: TestContext): Promise<string> {
   return url;
 }
 
-test('a gateway at level 3 refuses the refund and every empty limit, and accepts omitted limits', async (t) => {
-  const { http } = await startGateway(t, await paidLedger(t), { args: ['--strict-level', '3', '--timeout', '60s'] });
+test('a gateway refuses the refund and every empty limit, and accepts omitted limits', async (t) => {
+  const { http } = await startGateway(t, await paidLedger(t), { args: ['--timeout', '60s'] });
   let keys = 0;
   const post = async (path: string, body: object) => {
     const headers = { 'content-type': 'application/json', 'idempotency-key': `key-${keys++}` };
@@ -44,8 +44,8 @@ test('a gateway at level 3 refuses the refund and every empty limit, and accepts
 test('the commands refuse the refund and empty limits, and accept omitted limits', async (t) => {
   const warnings = collectWarnings(t);
   const LEDGERLINE_URL = await paidLedger(t);
-  const run = async (line: string, LEDGERLINE_STRICT_LEVEL = '') => {
-    const { code, err } = await commandInProcess(line.split(' '), { env: { LEDGERLINE_URL, LEDGERLINE_STRICT_LEVEL } });
+  const run = async (line: string) => {
+    const { code, err } = await commandInProcess(line.split(' '), { env: { LEDGERLINE_URL } });
     return `${code} ${err}`;
   };
   const lines = {
@@ -54,7 +54,7 @@ test('the commands refuse the refund and empty limits, and accept omitted limits
     'transfer --key b --source ann --to shop --units 1 --up-to': ['--keep', '--keep ann=', '--at-most ann=', '--at-least=', '--require'],
     'hold --key c --from ann --to shop --units 1 --up-to': ['--at-least=', '--require ann:balance>='],
     'capture c --key d': ['--amount', '--amount=', '--units ', '--no-amount'],
-    'reverse b --key e --strict-level 3': ['--amount=', '--leg', '--leg=', '--leg 0='],
+    'reverse b --key e': ['--amount=', '--leg', '--leg=', '--leg 0='],
   };
   for (const [line, flags] of Object.entries(lines)) {
     for (const flag of flags) assert.match(await run(`${line} ${flag}`), /^2 /, `${line} ${flag}`);
@@ -64,5 +64,5 @@ test('the commands refuse the refund and empty limits, and accept omitted limits
   const refund = 'reverse pay --key refund --amount 1.00';
   assert.match(await run(refund), /^2 .*--leg/s);
   assert.match(await run(`${refund} --require shop:status=open`), /^2 .*--leg/s);
-  assert.match(await run('reverse pay --key rest-null --strict-level 2'), /^2 /);
+  assert.match(await run('reverse pay --key rest-undefined'), /^7 .*resolve/s);
 });
