@@ -1,7 +1,7 @@
 // Tests the SDK's in-memory and SQLite stores, with whichever SQLite library this Node.js can load. The PostgreSQL
 // store needs a server: see test/processes/stores.
 import assert from 'node:assert/strict';
-import { existsSync, readdirSync } from 'node:fs';
+import { existsSync, readdirSync, statSync, writeFileSync } from 'node:fs';
 import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
@@ -12,7 +12,6 @@ import { type MemoryTable, memoryStore } from '@ledgerline/client/memory';
 import { type SqliteDatabase, type SqliteStatement, sqliteStore } from '@ledgerline/client/sqlite';
 import { needs } from '../support/prerequisites.ts';
 import { temporaryDirectory } from '../support/processes.ts';
-import { collectWarnings } from '../support/warnings.ts';
 import { storeSuite, tableOf } from './store-suite.ts';
 
 storeSuite('memory', async () => {
@@ -65,18 +64,26 @@ describe('SQLite', { skip: needs('SQLite') }, () => {
     assert.throws(() => sqliteStore({ file: undefined as never }), { code: 'INVALID' });
   });
 
-  test('an empty file name opens the hidden files of earlier releases, with a warning', async (context) => {
-    const warnings = collectWarnings(context);
+  test('an empty file name is refused, unless it already has checkpoints', async (context) => {
     const original = process.cwd();
     process.chdir(await temporaryDirectory(context));
     try {
+      assert.throws(() => sqliteStore({ file: '' }), { code: 'INVALID' });
+      writeFileSync('.ledgerline', '');
       using store = sqliteStore({ file: '' });
       await store.write('a', (db) => table.make(db));
-      assert.deepEqual([await store.spaces(''), existsSync('.a')], [['a'], true]);
-      assert.match(warnings.join(), /`file` is empty/);
+      assert.deepEqual([await store.spaces('a'), existsSync('.a')], [['a'], true]);
     } finally {
       process.chdir(original);
     }
+  });
+
+  test('only the owner can read the files of a new space', async (context) => {
+    const directory = await temporaryDirectory(context);
+    using store = sqliteStore({ file: join(directory, 'views.db') });
+    await store.write('a', (db) => table.make(db));
+    const modes = readdirSync(directory).map((name) => statSync(join(directory, name)).mode & 0o777);
+    assert.deepEqual(modes, [0o600, 0o600, 0o600]);
   });
 
   test('safe integers are numbers and larger ones are exact bigints', async () => {

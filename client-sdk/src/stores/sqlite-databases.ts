@@ -1,6 +1,6 @@
 // The databases of the SQLite store, in files or in memory, and their connection pools.
 // sqlite.ts runs the transactions, and serializes the writes to each space.
-import { existsSync, readdirSync } from 'node:fs';
+import { closeSync, existsSync, openSync, readdirSync } from 'node:fs';
 import { join, parse } from 'node:path';
 import { setImmediate, setTimeout } from 'node:timers/promises';
 import { foreignSpaceError, isBuildName } from '../api/foreign-space.ts';
@@ -92,6 +92,7 @@ export class FileDatabases implements Databases {
     const at = this.#idle.findLastIndex((idle) => idle.space === space && idle.isWriter === isWriter);
     const [idle] = at === -1 ? [] : this.#idle.splice(at, 1);
     if (idle !== undefined) return idle.session;
+    maybeCreatePrivate(this.#fileOf(space));
     const session = connect(this.#fileOf(space));
     try {
       session.own.exec('PRAGMA busy_timeout = 0');
@@ -122,6 +123,18 @@ export class FileDatabases implements Databases {
     if (space === this.#onlySpace) return this.#file;
     const { dir, name, ext } = parse(this.#file);
     return join(dir, `${name}.${space}${ext}`);
+  }
+}
+
+/**
+ * Creates an empty database that only its owner can read. SQLite gives the same mode to its `-wal` and `-shm` files. An
+ * existing file is not opened, because closing it would release the locks of this process.
+ */
+function maybeCreatePrivate(file: string): void {
+  try {
+    closeSync(openSync(file, 'wx', 0o600));
+  } catch {
+    // The file exists, or SQLite reports why it cannot be created.
   }
 }
 

@@ -207,8 +207,8 @@ async function dropAll(session: Session, space: string): Promise<void> {
  * `node:sqlite`. Pass that library's database class as `Db` to get its full types. Throws INVALID without `file`.
  *
  * A space is a file next to the one you name, such as `data/views.balances_1.db`, in a directory that must exist.
- * Always delete it together with its `-wal` and `-shm` files. While a process has it open, copy it only with `.backup`
- * of `sqlite3`.
+ * It is created with the mode 0600. Always delete it together with its `-wal` and `-shm` files. While a process has it
+ * open, copy it only with `.backup` of `sqlite3`.
  *
  * - Pass amounts as `bigint`. A `number` is bound as a floating-point value, so `cents + ?` would round a large sum.
  * - `db` changes after a rollback and with each build, and a prepared statement of an earlier `db` stops the view.
@@ -224,10 +224,8 @@ export function sqliteStore<Db = SqliteDatabase>(options: SqliteStoreOptions): S
   const { file } = checkNames('sqliteStore', options, namesOf<SqliteStoreOptions>()('file'));
   const expected = "a path such as 'data/views.db', or ':memory:'";
   if (typeof file !== 'string') throw invalid(`file: expected ${expected}`);
-  // An empty name is probably an unset variable. Only warn, because an earlier release may have stored data under it.
-  if (file === '')
-    process.emitWarning(`sqliteStore: \`file\` is empty, so the databases are hidden files in the working directory. Pass ${expected}`, {
-      code: 'LEDGERLINE_EMPTY_FILE_NAME',
-    });
+  // An empty name is probably an unset variable, and would hide the checkpoints in the working directory. Those that
+  // are there already must still open.
+  if (file === '' && !new FileDatabases(file).has('ledgerline')) throw invalid(`file: the name is empty: expected ${expected}`);
   return new DatabaseStore<Db>(IN_MEMORY.test(file) ? new MemoryDatabases() : new FileDatabases(file, Reflect.get(options, ONLY_SPACE)));
 }

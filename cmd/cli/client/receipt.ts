@@ -29,8 +29,8 @@ export async function runReceiptSave({ place, file, digest, ...flags }: ReceiptS
   return withClient(context, flags, async ({ ledger, render, signal }) => {
     const text = await ledger.receipt(place, { upTo: digest, signal });
     const bytes = file.endsWith('.gz') ? gzipSync(text) : Buffer.from(text);
-    // Never overwrite an existing receipt.
-    await writeFile(path, bytes, { flag: 'wx' });
+    // Never overwrite an existing receipt. It discloses whole transactions.
+    await writeFile(path, bytes, { flag: 'wx', mode: 0o600 });
     const { ends, discloses } = readReceipt(text);
     const { from, to } = rangeOf(ends);
     const json = { file, bytes: bytes.length, from: from.index, to: to.index, digest: to.digest, discloses };

@@ -2,7 +2,7 @@
 // Receipts of every released format remain valid.
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
-import { readFileSync } from 'node:fs';
+import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, describe, test } from 'node:test';
 import { Ledgerline, LedgerlineError, type SubmitReceipt, verifyReceipt } from '@ledgerline/client';
@@ -57,6 +57,7 @@ test('a proven transaction has its payload, with and without schemas, and a rece
   const file = join(await temporaryDirectory({ after }), 'receipt');
   const saved = await commandInProcess(['receipt', 'save', places[1] ?? '', file], { url: testing.url });
   assert.match(saved.out, /DISCLOSES 2 OTHER TRANSACTIONS \(offsets 1 to 3\)/);
+  assert.equal(statSync(file).mode & 0o777, 0o600);
   const verify = (...flags: string[]) => commandInProcess(['receipt', 'verify', file, '--digest', places[1] ?? '', ...flags]);
   assert.ok((await verify()).out.includes(`payload { buyer: 'bob', cents: ${cents}n }`));
   assert.deepEqual(JSON.parse((await verify('-o', 'json')).out).payload, { buyer: 'bob', cents: { $bigint: String(cents) } });
