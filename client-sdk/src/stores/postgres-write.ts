@@ -31,12 +31,13 @@ const TABLE_NAME = "format('%I.%I', nspname, relname)";
 const CHANGED_TABLES = `SELECT ${TABLE_NAME} AS name, to_regclass(format('%I.%I', $1::name, relname))::text AS namesake FROM ${TABLES}
   AND pg_class.oid = ANY (ARRAY (SELECT relation FROM pg_locks WHERE pid = pg_backend_pid() AND mode IN ('RowExclusiveLock', 'AccessExclusiveLock')))
   ORDER BY 1`;
-/** Oldest first, because a logged table cannot reference an unlogged one. */
+/** Oldest first, because a table usually references older ones. */
 const UNLOGGED_TABLES = `SELECT oid::regclass::text AS name FROM pg_class
   WHERE relkind = 'r' AND relpersistence = 'u' AND relnamespace = quote_ident($1)::regnamespace ORDER BY oid`;
 /** Statements that can change a setting or create an object. */
 const SETTERS = ['set', 'reset', 'do', 'call'];
 const CREATORS = ['create', 'do', 'call'];
+const INVALID_TABLE_DEFINITION = '42P16';
 /** SQLSTATE classes: invalid transaction state, invalid cursor name, access rule violation. */
 const CAUSED_BY_SERVICE = /^(25|34|42)/;
 
@@ -177,13 +178,24 @@ export class PostgresWrite implements WriteScope {
 
   /** A crash or a failover would empty an unlogged table, and keep its checkpoint. */
   async #makeTablesLogged(): Promise<void> {
-    for (const { name } of await this.query<{ name: string }>(UNLOGGED_TABLES, [this.#options.space])) {
-      // This rewrites the table, which can take as long as filling it.
-      const alter = () => this.#session.connection.query(`SAVEPOINT ledgerline; ALTER TABLE ${name} SET LOGGED; RELEASE ledgerline`);
-      await this.#session.watch(alter).catch(async (error: Error) => {
-        await this.query('ROLLBACK TO ledgerline');
-        process.emitWarning(`a crash of PostgreSQL would empty the view's table ${name}. Remove UNLOGGED: ${error.message}`);
-      });
+    let names = (await this.query<{ name: string }>(UNLOGGED_TABLES, [this.#options.space])).map(({ name }) => name);
+    // A logged table cannot reference an unlogged one, so a table may have to wait for a later round.
+    while (names.length > 0) {
+      const failed = new Map<string, Error>();
+      for (const name of names) {
+        // This rewrites the table, which can take as long as filling it.
+        const alter = () => this.#session.connection.query(`SAVEPOINT ledgerline; ALTER TABLE ${name} SET LOGGED; RELEASE ledgerline`);
+        await this.#session.watch(alter).catch(async (error: Error) => {
+          if (stateOf(error) !== INVALID_TABLE_DEFINITION) throw error;
+          await this.query('ROLLBACK TO ledgerline');
+          failed.set(name, error);
+        });
+      }
+      if (failed.size === names.length) {
+        const message = `a crash of PostgreSQL would empty the view's tables ${names.join(', ')}, which cannot be made logged. Remove UNLOGGED`;
+        throw this.#guard.fail(new Error(message, { cause: failed.values().next().value }));
+      }
+      names = [...failed.keys()];
     }
   }
 

@@ -161,12 +161,16 @@ describe('PostgreSQL', { skip: needs('PostgreSQL') }, () => {
     assert.deepEqual(await store.spaces('typed'), []);
   });
 
-  test('the unlogged tables of a view become logged, and one that cannot does not fail the write', async () => {
+  test('the unlogged tables of a view become logged, or the write fails', async () => {
     const { pool, store } = single();
     const clear = `CREATE UNLOGGED TABLE early (id int); CREATE UNLOGGED TABLE parent (id int PRIMARY KEY);
       CREATE UNLOGGED TABLE child (id int REFERENCES parent); ALTER TABLE early ADD FOREIGN KEY (id) REFERENCES parent`;
     await store.write('unlogged_1', async (db, _, scope) => scope?.call(() => db.query(clear), { isSetup: true }));
-    assert.deepEqual((await pool.query("SELECT relname FROM pg_class WHERE relpersistence = 'u'")).rows, [{ relname: 'early' }]);
+    assert.deepEqual((await pool.query("SELECT relname FROM pg_class WHERE relpersistence = 'u'")).rows, []);
+    const cycle = `CREATE UNLOGGED TABLE one (id int PRIMARY KEY); CREATE UNLOGGED TABLE other (id int PRIMARY KEY REFERENCES one);
+      ALTER TABLE one ADD FOREIGN KEY (id) REFERENCES other`;
+    const write = store.write('unlogged_2', async (db, _, scope) => scope?.call(() => db.query(cycle), { isSetup: true }));
+    await assert.rejects(write, (error: Error) => /Remove UNLOGGED/.test(error.message) && !store.isTransient(error));
   });
 
   test('making a large table logged may take longer than the timeout', async () => {
