@@ -247,8 +247,8 @@ export class Build<Db> {
     )
       progress = { kind: 'state', from: '' };
     if (progress === undefined || progress.kind === 'log') return;
-    if ((plan.accounts ?? plan.accountPrefixes ?? plan.tags) !== undefined) {
-      const message = `${label} follows accounts, which \`applyState\` cannot load, so it lacks the compacted legs of partition ${partition}. Archive the log, and remove \`applyState\``;
+    if (plan.needsLegs) {
+      const message = `${label} follows accounts or reads \`legs\`, which \`applyState\` cannot load, so it lacks the compacted legs of partition ${partition}. Archive the log, and remove \`applyState\``;
       throw invalid(message);
     }
     for await (const { changes, next, offset, size } of stateSteps(ledger, partition, progress, {

@@ -350,11 +350,14 @@ describe('a view', () => {
     await assert.rejects(view.read(rowsOf), { code: 'COMPACTED', offset: 4 });
   });
 
-  test('of accounts does not start from the state', async () => {
+  test('that needs legs does not start from the state', async () => {
     for (const key of ['a', 'b', 'c', 'd']) await put(key, '1');
     compactTo(4);
-    await using view = open(memoryStore<string>(), { accounts: ['shop'], applyState() {}, onState() {} });
-    await assert.rejects(view.read(rowsOf), { code: 'INVALID', message: /compacted legs/ });
+    const apply: typeof BALANCES.apply = ({ legs = [] }, db) => void db.set('count', String(legs.length));
+    for (const options of [{ accounts: ['shop'] }, { types: ['ledgerline.account.transfer'] }, { apply }]) {
+      await using view = open(memoryStore<string>(), { ...options, applyState() {}, onState() {} });
+      await assert.rejects(view.read(rowsOf), { code: 'INVALID', message: /compacted legs/ });
+    }
   });
 
   test('is rebuilt from the state when the log is compacted past its checkpoint', async () => {
