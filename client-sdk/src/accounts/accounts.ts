@@ -28,13 +28,14 @@ import type {
   AccountTransferResult,
   AccountTransferStatus,
 } from '../api/api-accounts.ts';
-import { invalid, LedgerlineError } from '../api/errors.ts';
+import { invalid } from '../api/errors.ts';
 import { type ClientContext, checkDeadline } from '../cluster/call-scope.ts';
 import { checkAnnotations } from '../input/annotations.ts';
 import { checkOptions, checkRecord, NO_OPTIONS, shown } from '../input/arguments.ts';
 import { ACCOUNT_OPERATIONS, ANNOTATIONS } from '../input/copy-input.ts';
 import { isKeyHandle } from '../input/keys.ts';
 import { wildcardsInGrant } from '../input/literal-wildcards.ts';
+import { refusedWrite } from '../input/refused-write.ts';
 import { routed } from '../input/route.ts';
 import { checkCommitBefore, checkPartition, checkType } from '../input/transaction-input.ts';
 import type { LiteralNames } from '../read/literal-names.ts';
@@ -70,8 +71,6 @@ const TRANSFER_OPTION_FIELDS = [...OPTION_FIELDS, 'receipts'];
 const WRITE_FIELDS = ['key', 'type', 'data', 'payload', 'tags', 'commitBefore', 'replaces', ...OPTION_FIELDS];
 const POSTING_FIELDS = [...WRITE_FIELDS, 'effectiveAt'];
 const NO_DATA = new Uint8Array(0);
-const WILDCARD_HINT =
-  'correct the grant, and keep its key. KEY_REUSED then means that an earlier attempt has set the mistaken grant: replace it under a new key';
 
 const TRANSFER: Write<AccountTransferInput> = {
   name: 'transfer',
@@ -210,7 +209,7 @@ class LedgerAccounts implements AccountReads {
       // Any other grant is queued without a wait, so that it keeps its place among the caller's writes.
       const problem =
         wildcards.length === 0 ? undefined : await this.#names.findProblem(wildcards, { ...callOptions(input, options), partition });
-      if (problem !== undefined) throw new LedgerlineError('INVALID', problem, { hint: WILDCARD_HINT });
+      if (problem !== undefined) throw refusedWrite(problem, 'correct the grant');
     } catch (error) {
       throw this.#unsent(error, input);
     }

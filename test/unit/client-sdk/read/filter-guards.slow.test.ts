@@ -58,7 +58,11 @@ test('a grant with a `*` that names nothing is refused, and can be corrected und
   const accounts = testing.ledger.accounts();
   const grants = [{ readKeys: ['pay:*'] }, { readTags: ['*'] }, { keyPrefix: 'a*' }, { read: ['users:*:cash'] }, { read: ['users:**'] }];
   for (const fields of grants)
-    await assert.rejects(accounts.grant({ key: 'grant', name: 'shop', ...fields }), { ...WILDCARD, hint: /keep its key/ });
+    await assert.rejects(accounts.grant({ key: 'grant', name: 'shop', ...fields }), {
+      ...WILDCARD,
+      outcome: 'unknown',
+      hint: /keep the key/,
+    });
   const valid = { read: ['*', 'users:*', 'card:****4242', 'card:****'], readKeys: ['pay:'] };
   assert.equal((await accounts.grant({ key: 'grant', name: 'shop', ...valid })).duplicate, false);
 });

@@ -130,7 +130,7 @@ test('tags, key prefixes to read and a limit on holds are set, listed, checked a
   );
   for (const flags of ['--key-prefix x:*', '--read-tag *', '--read-key pay:*', '--read a:*:b']) {
     const { code, err } = await run(`grants set cards --partition 1 ${flags}`);
-    assert.deepEqual([code, /is not a wildcard.*\n.*correct the grant/.test(err)], [2, true], err);
+    assert.deepEqual([code, /INVALID: .*is not a wildcard/.test(err)], [7, true], err);
   }
 });
 
