@@ -134,6 +134,7 @@ export interface ViewOptions<Db, Transaction = CommittedTransaction> extends Fol
   /**
    * Upserts keys of the cluster's state into the tables. If the start of the log is neither retained nor archived, the
    * view is initialized from the state instead. Without this function, the view stops with COMPACTED in that case.
+   * The state has no accounts, so a view that selects account operations or reads `legs` stops with INVALID.
    */
   readonly applyState?: ((changes: readonly StateChange[], db: Db) => void | Promise<void>) | undefined;
   /**
@@ -253,14 +254,14 @@ export interface ConsumeOptions<Transaction = CommittedTransaction> extends Foll
   /** With `true`, each transaction has `assets`. Default: `false`. */
   readonly assets?: boolean | undefined;
   /**
-   * Where a new consumer starts. The position is stored once, before anything is handled. With `now`, the consumer
-   * handles every transaction that is committed after it first reports `live`. Default: `beginning`.
+   * Where a new consumer starts. The position is stored once, before anything is handled. `now` is the committed
+   * offset, which `consume` requests at once. Default: `beginning`.
    */
   readonly from?: 'beginning' | 'now' | undefined;
   /**
    * If a restore has lost transactions that were already handled, continue after `restoredOffset` instead of stopping
    * with OTHER_HISTORY. Those that are resubmitted are handled again. A checkpoint of an unknown cluster is never
-   * rewound. Default: false.
+   * rewound, nor is that of a scoped caller that receives transactions outside its `keyPrefix`. Default: false.
    */
   readonly rewind?: boolean | undefined;
   /**

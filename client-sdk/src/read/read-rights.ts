@@ -123,6 +123,11 @@ function lostRights({ from, to }: Transition, filter: TailFilter): readonly stri
   return Object.entries(lost).flatMap(([right, values]) => values.map((value) => `${right} '${value}'`));
 }
 
+/** Whether the filter can select a transaction whose key lacks the grant's key prefix. */
+export function selectsOtherKeys(grant: ReadGrant, filter: TailFilter): boolean {
+  return selectsForeign(grant, filter) || uncovered(grant.readKeys, ownPrefixes(grant)).length > 0;
+}
+
 function selectsForeign(grant: ReadGrant, filter: TailFilter): boolean {
   return grant.read.length > 0 && hiddenCondition(grant, filter) === undefined;
 }

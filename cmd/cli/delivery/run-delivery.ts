@@ -61,6 +61,7 @@ function deliveryClient(client: TailClient): DeliveryClient {
   return {
     ledger: client.ledger,
     signal: client.signal,
+    isScoped: client.isScoped,
     checkCursor: (cursor) => checkCursor(client, cursor),
     async checkGrant({ partition, filter, end }) {
       if (client.isScoped) await checkGrant(client, { partition, filter, after: undefined, node: undefined }, end);

@@ -7,6 +7,7 @@ import {
   type ConsumerSettings,
   callerRefusalOf,
   checkCanMatch,
+  checkKeepsIds,
   checkOffsetInLineage,
   consumerSettingsOf,
   isOffsetOnly,
@@ -16,6 +17,7 @@ import {
   presentRights,
   readsAnyWithPrefix,
   unmatchable,
+  wouldChangeIds,
 } from '@ledgerline/client/internal';
 import type { Logger } from 'pino';
 import { CommandError, usageError } from '../../shared/exit.ts';
@@ -37,6 +39,7 @@ export type DeliveryOptions = Omit<ConsumeOptions, 'store' | 'handle' | 'from'> 
 export interface DeliveryClient {
   readonly ledger: Ledgerline;
   readonly signal: AbortSignal;
+  readonly isScoped: boolean;
   /** Rejects with OTHER_HISTORY unless the log has the transaction of the cursor. */
   readonly checkCursor: (cursor: string) => Promise<void>;
   /** Rejects with FORBIDDEN if the caller is scoped and may not read this tail. `end` is the committed offset. */
@@ -85,7 +88,7 @@ export async function prepare(delivery: Delivery, options: DeliveryOptions, log:
     try {
       const checkpoint = stored.get(partition);
       if (checkpoint !== undefined && checkpoint.cluster !== cluster)
-        inherited.push(await inherit(client, { ...checkpoint, partition }, plan));
+        inherited.push(await inherit(delivery, { ...checkpoint, partition }, plan));
       const end = await client.ledger.committedOffset({ partition, signal: client.signal });
       // A filter that cannot match must be refused before it is stored, or its correction would be refused too.
       await checkCanMatch(client.ledger, { partition, ...filter, signal: client.signal });
@@ -148,11 +151,12 @@ function filterError({ moveCommand }: Delivery, { message }: Error, stored: Read
 
 /** Rejects with OTHER_HISTORY if the connected cluster can neither continue the checkpoint nor rewind it. */
 async function inherit(
-  client: DeliveryClient,
+  delivery: Delivery,
   checkpoint: StoredCheckpoint & { readonly partition: number },
   { rewind }: ConsumerSettings,
 ): Promise<InheritedCheckpoint> {
   const { position, cluster, partition } = checkpoint;
+  const { client } = delivery;
   try {
     if (isOffsetOnly(position)) await checkOffsetInLineage(client.ledger, { cluster, partition, offset: offsetOf(position) });
     else await client.checkCursor(position);
@@ -160,10 +164,22 @@ async function inherit(
   } catch (error) {
     if (!LedgerlineError.is(error) || error.code !== 'OTHER_HISTORY') throw error;
     const fork = error.restoredOffset;
+    if (fork !== undefined) await checkMayRewind(delivery, error, { partition, next: fork + 1 });
     if (fork !== undefined && rewind) return { ...checkpoint, fork };
     if (fork !== undefined || !isOffsetOnly(position)) throw error;
     throw new LedgerlineError('OTHER_HISTORY', `its checkpoint, offset ${position}, belongs to the cluster ${cluster}`);
   }
+}
+
+/** Rejects with OTHER_HISTORY if a replayed transaction would get another event id. `next` is the offset to move to. */
+export async function checkMayRewind(
+  delivery: Delivery,
+  error: LedgerlineError,
+  { partition, next }: { readonly partition: number; readonly next: number },
+): Promise<void> {
+  const { client, records, moveCommand } = delivery;
+  const move = `run \`${moveCommand(partition, next)}\``;
+  checkKeepsIds(error, { label: labelOf(delivery), partition, stored: await records.caller(partition), isScoped: client.isScoped, move });
 }
 
 /** The prefixes under which the caller may read no account of the partition. */
@@ -217,6 +233,7 @@ export function explain(delivery: Delivery, error: unknown, partition: number): 
   const { kind, records, moveCommand } = delivery;
   if (!LedgerlineError.is(error) || callerRefusalOf(error) !== undefined) return error;
   const { code, message, offset = 'OFFSET', restoredOffset, denial } = error;
+  if (wouldChangeIds(error)) return new CommandError(message, { code, hint: error.hint, cause: error });
   if (code === 'OTHER_HISTORY' && restoredOffset === undefined) return records.otherHistory(partition, message);
   if (code === 'INVALID') return usageError(message, FILTER_HINT);
   const stop = (hint: string): CommandError =>

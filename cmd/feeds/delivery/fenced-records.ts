@@ -65,6 +65,11 @@ export class DeliveryRecords {
     return (await readRecords(this.#database, (records) => readCheckpoints(records, this.#identity))) ?? new Map();
   }
 
+  /** The name and rights with which a partition was last read. */
+  caller(partition: number) {
+    return readRecords(this.#database, async (records) => (await this.#consumer(records).callers()).get(partition));
+  }
+
   /**
    * Stores the definition, and the checkpoints in `first` that are missing. Returns the partitions of those. A rewind
    * commits with the definition, which stops the instances of the earlier cluster.

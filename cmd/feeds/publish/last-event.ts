@@ -1,10 +1,10 @@
 // Derives from the last event of a NATS subject which events the stream already has. The stream can be ahead of the
 // checkpoint, so that event is compared with the log first (docs/internals/publisher.md).
 import { LedgerlineError } from '@ledgerline/client';
-import { isOfCluster, isScopedMark, parseCursor, readPosition } from '@ledgerline/client/internal';
+import { isOfCluster, isScopedMark, parseCursor, readPosition, wouldChangeIds } from '@ledgerline/client/internal';
 import type { Logger } from 'pino';
 import { CommandError } from '../../shared/exit.ts';
-import { type Delivery, explain } from '../delivery/delivery.ts';
+import { checkMayRewind, type Delivery, explain } from '../delivery/delivery.ts';
 import type { Activity } from '../delivery/delivery-activity.ts';
 import { labelOf, prefixOf } from '../delivery/delivery-records.ts';
 import { isAnnounced, readAnnounced } from '../delivery/rewind-record.ts';
@@ -60,7 +60,7 @@ export class LastEvents {
 
   /** The last offset up to the event that the log has too. */
   async #sharedThrough(last: LastEvent, next: Next): Promise<number> {
-    const { rewind, log, stop } = this.#parts;
+    const { delivery, rewind, log, stop } = this.#parts;
     const { partition, offset } = parseCursor(last.place);
     try {
       await this.#checkInLog(last);
@@ -70,6 +70,11 @@ export class LastEvents {
       if (LedgerlineError.is(error) && error.code === 'COMPACTED') return 0;
       if (!LedgerlineError.is(error) || error.code !== 'OTHER_HISTORY') throw error;
       const { restoredOffset } = error;
+      if (restoredOffset !== undefined)
+        await checkMayRewind(delivery, error, { partition, next: Math.min(next.offset, restoredOffset + 1) }).catch((refusal: unknown) => {
+          if (wouldChangeIds(refusal)) stop(explain(delivery, refusal, partition));
+          throw refusal;
+        });
       if (restoredOffset !== undefined && rewind) {
         const fields = { event: 'publisher-rewound', partition, offset: restoredOffset, previousOffset: offset };
         log.warn(fields, "a restore has lost the stream's last event, so delivery continues after the restored offset");

@@ -189,8 +189,18 @@ async function checkConsumers({ old, next }: Record<'old' | 'next', Ledgerline>,
   });
   await until('both dead letters are stored', async () => (await first.deadLetters()).length === 2);
   await first.close();
-  await assert.rejects(handledBy(next, options), { ...LOST, hint: /rewind: true/ });
-  assert.deepEqual(await handledBy(next, { ...options, rewind: true }), [5, ...fresh]);
+  if (options.name === 'scoped') {
+    // Its idempotency keys derive from the position, so only a move continues it.
+    for (const rewind of [false, true])
+      await assert.rejects(handledBy(next, { ...options, rewind }), { ...LOST, hint: /gets a new id.*partition: 1, offset: 5 / });
+    const stopped = next.consume({ ...options, handle: () => assert.fail() });
+    await assert.rejects(stopped.ended, LOST);
+    await stopped.moveTo({ partition: 1, offset: 5 });
+    assert.deepEqual(await handledBy(next, options), [5, 6, FORK, ...fresh]);
+  } else {
+    await assert.rejects(handledBy(next, options), { ...LOST, hint: /rewind: true/ });
+    assert.deepEqual(await handledBy(next, { ...options, rewind: true }), [5, ...fresh]);
+  }
   assert.deepEqual(
     (await first.deadLetters()).map(({ offset }) => offset),
     [FORK],
@@ -199,7 +209,9 @@ async function checkConsumers({ old, next }: Record<'old' | 'next', Ledgerline>,
   assert.deepEqual(await handledBy(next, options), fresh);
   await first.moveTo({ partition: 1, offset: FORK + 2 });
   await assert.rejects(handledBy(next, options), LOST);
-  assert.deepEqual(await handledBy(next, { ...options, rewind: true }), fresh);
+  const rewound = handledBy(next, { ...options, rewind: true });
+  if (options.name === 'scoped') await assert.rejects(rewound, LOST);
+  else assert.deepEqual(await rewound, fresh);
 }
 
 /** Uses a new client, which has not cached the ancestry. */

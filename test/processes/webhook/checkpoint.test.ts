@@ -149,6 +149,20 @@ describe('a webhook on PostgreSQL', { skip: needs('PostgreSQL') }, () => {
     assert.match((await status()).err, /NOT_FOUND/);
   });
 
+  test('sends what a filter that cannot match has skipped, after the moves of its hint', async (context) => {
+    const { receiver, run, followHint, note } = await webhook(context, 'skipped');
+    const skipped = await note('pay');
+    const first = run('--type other');
+    await receiver.receives(await note('other'));
+    await first.stop();
+    const moves = [...(await run('--type pay*').exits(2)).matchAll(/`ledgerline webhook move .*?`/g)];
+    assert.equal(moves.length, 2);
+    for (const [move] of moves) await followHint(move);
+    const corrected = run('--type pay');
+    await receiver.receives(skipped);
+    await corrected.stop();
+  });
+
   test('refuses other filters, whatever their order, until the move of its hint', async (context) => {
     const { receiver, run, followHint, note } = await webhook(context, 'filters', 2);
     const first = run('--type a --type b');

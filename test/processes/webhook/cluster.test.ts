@@ -15,6 +15,7 @@ import { blockIn } from '../../support/page.ts';
 import { TestPostgres } from '../../support/postgres.ts';
 import { needs } from '../../support/prerequisites.ts';
 import { Cleanups, commandsOf, READY_MS, ready, temporaryDirectory, until } from '../../support/processes.ts';
+import { failureOf } from '../../support/sdk-world.ts';
 import { checkSchema } from '../../unit/rpc/http/served-api.ts';
 import { openShop, startPython, urlOf, webhookOf } from './instances.ts';
 import { SECRET } from './receiver.ts';
@@ -244,7 +245,7 @@ describe('a webhook on a cluster', { skip: needs('PostgreSQL') }, () => {
     const byKey = { key: 'rival', name: 'rival', keyPrefix: 'rival:', read: ['sellers:*'], readKeys: ['hidden:'] };
     for (const partition of [1, 2]) await old.admin.accounts({ partition }).grant(byKey);
     await db.rows(`${blockIn('docs/recipes/merchant-webhooks.md', 'sql')}; INSERT INTO merchants VALUES ('ann', '', '')`);
-    const { run, directory } = await webhook('examples');
+    const { run, directory, followHint } = await webhook('examples');
     await writeFile(join(directory, 'orders.secret'), SECRET);
     const receiver = startPython(cleanups, [resolve('docs/webhook-receiver.py'), String(port)], directory);
     const url = `http://127.0.0.1:${port}/`;
@@ -263,13 +264,21 @@ describe('a webhook on a cluster', { skip: needs('PostgreSQL') }, () => {
       const offset = await pay(cards, 'lost');
       await pay(cards, 'ann', { to: 'sellers:ann' });
       await pay(cards, `end-${amount}`, { to: 'sellers:ann', amount });
-      const instance = run(`${as('shop')} --partition 1 --type ledgerline.account.transfer --rewind --to ${url}`);
+      const flags = `${as('shop')} --partition 1 --type ledgerline.account.transfer --rewind --to ${url}`;
+      if (amount > 1n) {
+        await followHint(await run(flags).exits(1, /gets a new id/));
+        const stopped = queueEvents(await connect('rival'), db.pool, 'id secret');
+        const { restoredOffset = assert.fail() } = await failureOf(stopped.ended);
+        await stopped.moveTo({ partition: 1, offset: restoredOffset + 1 });
+      }
+      const instance = run(flags);
       await using _consumer = queueEvents(await connect('rival'), db.pool, 'id secret');
       await until(
         'the end is queued',
         async () => (await db.rows(`SELECT FROM merchant_events WHERE body LIKE '%["${amount}"]%'`)).length > 0,
       );
-      await receiver.logs(new RegExp(`(" 204 [^]*?){${amount}}`));
+      // After the restore, `log.rewound` precedes the second delivery of the order.
+      await receiver.logs(new RegExp(`(" 204 [^]*?){${amount > 1n ? 3 : 1}}`));
       await instance.stop();
       return offset;
     };

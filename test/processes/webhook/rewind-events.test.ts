@@ -115,11 +115,15 @@ rows = sqlite3.connect("orders.db", isolation_level=None).execute(sys.argv[1])
 sys.stderr.write(" ".join(str(row[0]) for row in rows))`;
       const sql = (text: string) => startPython(context, ['-c', program, text], cwd).exits(0);
       await sql(`INSERT INTO orders (id, merchant, cents) VALUES ${orders.map((id) => `('${id}', '${MERCHANT}', ${centsOf(id)})`)}`);
+      let { cluster } = site.ledger;
       return async (paid: string, undone: string): Promise<void> => {
         const directory = resolve(site.cluster.configFile('n1'), '../..');
         if (name === 'scoped') await issue(join(directory, 'certs'), { name, role: 'scoped', days: 1 }, { isNew: false });
         const { certificate, key } = tlsFilesOf(name === 'scoped' ? name : 'operator', directory);
         Object.assign(webhook.env, variablesFor(site.cluster), { LEDGERLINE_TLS_CERTIFICATE: certificate, LEDGERLINE_TLS_KEY: key });
+        if (name === 'scoped' && cluster !== site.ledger.cluster)
+          await webhook.followHint(await webhook.run(`${FLAGS} --to ${url}`).exits(1, /OTHER_HISTORY: .*\n.*gets a new id/));
+        cluster = site.ledger.cluster;
         const instance = webhook.run(`${FLAGS} --to ${url} --concurrency 4`);
         const end = `next offset ${(await site.ledger.committedOffset()) + 1},`;
         await until(`${name} has caught up`, async () => instance.code !== undefined || (await webhook.status()).out.includes(end));

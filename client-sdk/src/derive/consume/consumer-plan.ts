@@ -36,12 +36,14 @@ export interface ConsumerKind {
   readonly prelude?: Prelude | undefined;
   /** Replaces the hints for an error that has stopped a partition, and returns the error to throw. */
   readonly explain?: (error: unknown, partition: number) => unknown;
+  /** Instances may have different filters. Otherwise the kind must refuse all but one. */
+  readonly mixesFilters?: boolean;
   /** See `CallerCheckOptions`. */
   readonly forwardsBodies?: boolean;
   readonly acceptHint?: (partition: number, next: number | undefined) => string;
 }
 
-const PLAIN_CONSUMER: ConsumerKind = { kind: 'consumer', pendingMax: PENDING_MAX };
+const PLAIN_CONSUMER: ConsumerKind = { kind: 'consumer', pendingMax: PENDING_MAX, mixesFilters: true };
 
 export interface ConsumerSettings
   extends CheckedFollowOptions,

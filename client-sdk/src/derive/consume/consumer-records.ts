@@ -6,6 +6,7 @@
 //   consumer/NAME/aside/P/OFFSET   a dead letter, as JSON
 //   consumer/NAME/lost/ID/P/OFFSET a dead letter that the restore into cluster ID has lost; it is never read
 //   consumer/NAME/caller/P         see caller-records.ts
+//   consumer/NAME/filters/P        see filter-history.ts
 //
 // A checkpoint advances by compare-and-set, so an instance that has lost the lease cannot move it back. `ahead` only
 // avoids redeliveries. Earlier releases update neither it nor `bound`, so each is valid only with the checkpoint
@@ -18,6 +19,7 @@ import { parseCursor } from '../../input/cursor.ts';
 import type { VisibleParts } from '../../read/scoped-transaction.ts';
 import { type CallerRecord, type CallerRecords, callerKey, changeCaller, listCallers } from '../caller-records.ts';
 import { leaseRecordKey, SDK_SPACE } from '../lease.ts';
+import { type ConsumerFilter, decodeEntries, encodeEntries, type FilterEntry, rewoundTo } from './filter-history.ts';
 
 /** More dead letters than this mean that the handler itself is broken. */
 const DEAD_LETTERS_MAX = 1_000;
@@ -64,11 +66,22 @@ export interface Rewind {
 
 export class ConsumerRecords {
   readonly #store: Pick<Store<unknown>, 'write'>;
+  readonly #name: string;
+  readonly #kind: string;
   readonly #prefix: string;
 
   constructor(store: Pick<Store<unknown>, 'write'>, name: string, kind = 'consumer') {
     this.#store = store;
+    this.#name = name;
+    this.#kind = kind;
     this.#prefix = `${kind}/${name}`;
+  }
+
+  /** Runs several calls in one transaction of the store. */
+  atomically<T>(run: (records: ConsumerRecords) => Promise<T>): Promise<T> {
+    return this.#store.write(SDK_SPACE, (db, stored) =>
+      run(new ConsumerRecords({ write: (_, inner) => inner(db, stored) }, this.#name, this.#kind)),
+    );
   }
 
   /** The name of the consumer's lease. */
@@ -133,6 +146,9 @@ export class ConsumerRecords {
       const ahead = isKept ? { through: fork, except: found.except.filter((one) => one <= last) } : undefined;
       await records.set(this.#aheadKey(partition), encodeAhead({ position: from, ahead }));
       if (offsetOf(from) > last) await this.#place(records, partition, { position: fork, cluster });
+      const filters = await records.get(this.#filtersKey(partition));
+      if (filters !== undefined)
+        await records.set(this.#filtersKey(partition), encodeEntries(rewoundTo(decodeEntries(filters, Date.now()), last)));
       for (const [key, letter] of await records.list(`${this.#deadLetterKey()}${partition}/`)) {
         const { offset } = JSON.parse(letter) as DeadLetter;
         if (offset <= last) continue;
@@ -180,6 +196,28 @@ export class ConsumerRecords {
     });
   }
 
+  /** Sets a checkpoint that leaves earlier transactions to be handled. */
+  reopen(partition: number, to: Checkpoint, cluster: string): Promise<void> {
+    return this.#write(async (records) => {
+      await this.#place(records, partition, { position: to.position, cluster });
+      await records.set(this.#aheadKey(partition), encodeAhead(to));
+    });
+  }
+
+  filters(partition: number): Promise<readonly FilterEntry[]> {
+    return this.#write(async (records) => decodeEntries(await records.get(this.#filtersKey(partition)), Date.now()));
+  }
+
+  setFilters(partition: number, entries: readonly FilterEntry[]): Promise<void> {
+    return this.#write((records) => records.set(this.#filtersKey(partition), encodeEntries(entries)));
+  }
+
+  /** Replaces the filter of the recorded caller, if there is one. */
+  async setHeldFilter(partition: number, filter: ConsumerFilter): Promise<void> {
+    const caller = (await this.callers()).get(partition);
+    if (caller !== undefined) await this.changeCaller(partition, (stored) => ({ ...(stored ?? caller), filter }));
+  }
+
   callers(): Promise<CallerRecords> {
     return this.#write((records) => listCallers(records, `${this.#prefix}/`));
   }
@@ -209,6 +247,10 @@ export class ConsumerRecords {
 
   #aheadKey(partition: number): string {
     return `${this.#prefix}/ahead/${partition}`;
+  }
+
+  #filtersKey(partition: number): string {
+    return `${this.#prefix}/filters/${partition}`;
   }
 
   #boundKey(partition: number): string {

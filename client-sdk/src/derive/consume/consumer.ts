@@ -14,7 +14,7 @@ import { isOfCluster, parseCursor } from '../../input/cursor.ts';
 import { wildcardsInFilter } from '../../input/literal-wildcards.ts';
 import { checkOffset, checkPartition } from '../../input/transaction-input.ts';
 import { checkOptionNames } from '../../input/unknown-options.ts';
-import { checkOffsetInLineage } from '../../read/ancestry.ts';
+import { checkOffsetInLineage, divergedAt, lineageFor } from '../../read/ancestry.ts';
 import { positionId, transactionId } from '../../read/committed-transaction.ts';
 import type { LedgerReader } from '../../read/ledger-reader.ts';
 import { checkCanMatch, isUnmatchable } from '../../read/literal-names.ts';
@@ -22,11 +22,12 @@ import { readPosition } from '../../read/read-position.ts';
 import { checkStillVisible, idempotencyKeyOf, withTags } from '../../read/scoped-transaction.ts';
 import { CallerCheck, type RightsAt } from '../caller-check.ts';
 import { withRightsChanges } from '../caller-records.ts';
+import { checkKeepsIds, wouldChangeIds } from '../changing-ids.ts';
 import { findOutage } from '../cluster-probe.ts';
 import { conditionsOf, STORE_HINT } from '../follow-options.ts';
 import type { LogWorker } from '../graceful-close.ts';
 import { measureLag } from '../lag.ts';
-import { SDK_SPACE, withLease } from '../lease.ts';
+import { withLease } from '../lease.ts';
 import { StallWatch } from '../stall-watch.ts';
 import { StateReporter } from '../state-reporter.ts';
 import { StoreTimeouts } from '../store-timeouts.ts';
@@ -41,7 +42,9 @@ import {
   isOffsetOnly,
   needsBinding,
   offsetOf,
+  type Rewind,
 } from './consumer-records.ts';
+import { FilterCatchUp } from './filter-catch-up.ts';
 import { type Attempt, handlerOf } from './handler-calls.ts';
 import { deadLetterOf, PartitionConsumer, pauseMs } from './partition-consumer.ts';
 
@@ -65,6 +68,11 @@ export class LogConsumer implements Consumer {
   readonly #plan: ConsumerPlan;
   readonly #records: ConsumerRecords;
   readonly #callers: CallerCheck;
+  readonly #isScoped: () => boolean;
+  /** `undefined` if all instances have the same filter. */
+  readonly #catchUp: FilterCatchUp | undefined;
+  /** With `from: 'now'`, the committed offsets that were requested at the start. `undefined` if that has failed. */
+  readonly #nowOffsets = new Map<number, Promise<number | undefined>>();
   readonly #stalls: StallWatch;
   readonly #handler: Attempt | BatchHandler;
   readonly #pauseMs: (failures: number) => number;
@@ -100,6 +108,16 @@ export class LogConsumer implements Consumer {
       filter: { ...conditionsOf(plan), declined: plan.declined },
       acceptHint: plan.acceptHint ?? moveHint,
     });
+    this.#isScoped = () => cluster?.caller().isScoped ?? false;
+    const startOffsets = new Map(cluster && plan.partitions.map((partition) => [partition, cluster.appliedOffset(partition)]));
+    const positionAt = this.#positionAt.bind(this);
+    this.#catchUp = plan.mixesFilters ? new FilterCatchUp({ ledger, plan, records: this.#records, startOffsets, positionAt }) : undefined;
+    // Waiting for the store and the lease first would skip what commits meanwhile.
+    for (const partition of plan.from === 'now' ? plan.partitions : [])
+      this.#nowOffsets.set(
+        partition,
+        ledger.committedOffset({ partition, signal: this.#signal }).catch(() => undefined),
+      );
     this.#ended = this.#run(cluster);
     // The error reaches the service through `ended`, `onState` or a warning.
     this.#ended.catch(() => {});
@@ -179,11 +197,13 @@ export class LogConsumer implements Consumer {
     const { partition, offset } = checkOptionNames('consumer.moveTo', position);
     const before = checkOffset(offset, { min: 1, what: 'offset' }) - 1;
     const number = checkPartition(partition, this.#ledger.partitions);
-    const { store, name, kind } = this.#plan;
     // A move also works without the cluster, or without a grant.
     const rights = this.#signal.aborted ? undefined : await this.#callers.rightsAtStart(number, undefined).catch(() => undefined);
-    await store.write(SDK_SPACE, async (db, stored) => {
-      const records = new ConsumerRecords({ write: (_, run) => run(db, stored) }, name, kind);
+    const lost = await this.#findRewind(number).catch(() => undefined);
+    await this.#records.atomically(async (records) => {
+      // The dead letters that a restore has lost could never be retried.
+      if (lost !== undefined) await records.rewind(number, lost);
+      await this.#catchUp?.settle(records, { partition: number, offset: before });
       const caller = (await records.callers()).get(number);
       // What counts as handled includes the offsets that other rights hid, or that another cluster had.
       const isSameCaller = caller === undefined || (caller.changedAt === undefined && this.#callers.readsLike(caller));
@@ -195,6 +215,18 @@ export class LogConsumer implements Consumer {
         await records.changeCaller(number, () => ({ ...rights, filter: caller.filter }));
       else await records.forgetCaller(number);
     });
+  }
+
+  /** `undefined` unless a restore has lost a transaction that was handled. */
+  async #findRewind(partition: number): Promise<Rewind | undefined> {
+    const stored = await this.#records.resume(partition);
+    const through = stored?.ahead?.through ?? stored?.position;
+    if (stored === undefined || through === undefined || isOffsetOnly(through)) return undefined;
+    const cursor = parseCursor(through);
+    const { restoredOffset } = divergedAt(cursor, await lineageFor(this.#ledger, cursor));
+    return restoredOffset === undefined
+      ? undefined
+      : { from: stored.position, fork: String(restoredOffset), cluster: this.#ledger.cluster };
   }
 
   async close(): Promise<void> {
@@ -223,6 +255,22 @@ export class LogConsumer implements Consumer {
     return this.#admit().catch((error: unknown) => (this.#signal.aborted || this.#isTransient(error) ? false : Promise.reject(error)));
   }
 
+  /** Records what this waiting instance needs. Returns false after a transient failure. */
+  async #maybeAnnounce(): Promise<boolean> {
+    try {
+      for (const partition of this.#plan.partitions) {
+        // The lease holder may not follow this partition.
+        const now = this.#plan.from === 'now' && (await this.#records.read(partition)) === undefined;
+        if (now) await this.#loadCheckpoint(partition, this.#signal);
+        else await this.#catchUp?.announce(partition);
+      }
+      return true;
+    } catch (error) {
+      if (this.#signal.aborted || this.#isTransient(error)) return false;
+      throw error;
+    }
+  }
+
   #recordRights(at: RightsAt): Promise<void> {
     return this.#records.changeCaller(at.partition, (stored) => {
       this.#callers.checkNoLoss(stored, at);
@@ -245,9 +293,11 @@ export class LogConsumer implements Consumer {
   async #run(cluster: Cluster | undefined): Promise<void> {
     const { store, takeoverMs, partitions } = this.#plan;
     let isAdmitted = false;
+    let isAnnounced = false;
     const onWait = async (): Promise<void> => {
       // An instance of another caller must never appear to be a healthy standby.
       if (!isAdmitted) isAdmitted = await this.#maybeAdmit();
+      if (!isAnnounced) isAnnounced = await this.#maybeAnnounce();
       this.#reporter.report({ kind: 'waiting' });
     };
     const probe = async () => (cluster === undefined || this.#reporter.last?.kind === 'live' ? undefined : findOutage(cluster, partitions));
@@ -298,7 +348,7 @@ export class LogConsumer implements Consumer {
           const stored = await this.#loadCheckpoint(partition, signal);
           position = stored.position;
           await this.#checkBinding(partition, position);
-          return { stored, rights: await this.#rightsAfter(partition, position, signal) };
+          return this.#takeOver(partition, stored, signal);
         });
         if (start === undefined || signal.aborted) return;
         // Reading the checkpoint may have needed retries.
@@ -312,8 +362,11 @@ export class LogConsumer implements Consumer {
           signal,
         }).run();
       } catch (error) {
-        const fork = this.#plan.rewind && LedgerlineError.is(error) ? error.restoredOffset : undefined;
-        if (fork !== undefined && position !== undefined) await this.#rewind(partition, { from: position, fork }, signal);
+        const fork = LedgerlineError.is(error) ? error.restoredOffset : undefined;
+        if (LedgerlineError.is(error) && fork !== undefined && position !== undefined)
+          await this.#rewind(partition, { from: position, fork, error }, signal).catch((cause: unknown) =>
+            Promise.reject(this.#withHint(cause, partition)),
+          );
         else if (!(error instanceof CheckpointMoved)) throw this.#withHint(error, partition);
       }
     }
@@ -333,19 +386,31 @@ export class LogConsumer implements Consumer {
     await checkOffsetInLineage(this.#ledger, { cluster, partition, offset: offsetOf(position) });
   }
 
-  /** Records and returns the rights with which this lease holder starts. */
-  async #rightsAfter(partition: number, position: ConsumerPosition, signal: AbortSignal): Promise<RightsAt['rights'] | undefined> {
-    const rights = await this.#callers.rightsAtStart(partition, (await this.#records.callers()).get(partition));
-    if (rights !== undefined && !signal.aborted) await this.#recordRights({ partition, offset: offsetOf(position) + 1, rights });
-    return rights;
+  /** Records the filter and the rights of this lease holder. Returns those rights, and the checkpoint to start at. */
+  async #takeOver(partition: number, found: Checkpoint, signal: AbortSignal) {
+    const caller = (await this.#records.callers()).get(partition);
+    const rights = await this.#callers.rightsAtStart(partition, caller);
+    const at = rights && { partition, offset: offsetOf(found.position) + 1, rights };
+    const checkRights = (read: RightsAt): void => this.#callers.checkNoLoss(caller, read);
+    if (at !== undefined) checkRights(at);
+    if (signal.aborted) return undefined;
+    const stored = (await this.#catchUp?.takeOver({ partition, stored: found, checkRights, signal })) ?? found;
+    if (at !== undefined && !signal.aborted) await this.#recordRights(at);
+    return { stored, rights };
   }
 
+  /** Rejects with `error` without the option `rewind`, and if a replayed transaction would get another key. */
   #rewind(
     partition: number,
-    { from, fork }: { readonly from: ConsumerPosition; readonly fork: number },
+    { from, fork, error }: { readonly from: ConsumerPosition; readonly fork: number; readonly error: LedgerlineError },
     signal: AbortSignal,
   ): Promise<void> {
+    const { label, rewind, acceptHint = moveHint } = this.#plan;
     return this.#retrying(partition, signal, async () => {
+      const stored = (await this.#records.callers()).get(partition);
+      const move = acceptHint(partition, Math.min(offsetOf(from), fork) + 1);
+      checkKeepsIds(error, { label, partition, stored, isScoped: this.#isScoped(), move });
+      if (!rewind) throw error;
       await this.#records.rewind(partition, {
         from,
         fork: await this.#positionAt(fork, { partition, signal }),
@@ -371,7 +436,8 @@ export class LogConsumer implements Consumer {
 
   /** The first checkpoint of a new consumer. */
   async #first(partition: number, signal: AbortSignal): Promise<ConsumerPosition> {
-    const offset = this.#plan.from === 'now' ? await this.#ledger.committedOffset({ partition, signal }) : 0;
+    if (this.#plan.from !== 'now') return '0';
+    const offset = (await this.#nowOffsets.get(partition)) ?? (await this.#ledger.committedOffset({ partition, signal }));
     return this.#positionAt(offset, { partition, signal });
   }
 
@@ -383,6 +449,7 @@ export class LogConsumer implements Consumer {
 
   #withHint(error: unknown, partition: number): unknown {
     if (this.#plan.explain !== undefined) return this.#plan.explain(error, partition);
+    if (wouldChangeIds(error)) return error;
     if (isUnmatchable(error)) {
       const hint = `correct the filter or the grant. If the consumer has run with them, it has skipped transactions: ${moveHint(partition, 1)} to deliver the log again`;
       return new LedgerlineError('INVALID', `${this.#plan.label}: ${error.message}`, { hint, cause: error });

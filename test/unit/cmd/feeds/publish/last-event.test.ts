@@ -35,7 +35,7 @@ async function publisherOf(context: TestContext, failure?: Error) {
   await records.start(SELECTION, new Map([[1, 0]]), []);
   const fenced = records.fencedStore(SELECTION, activity);
   await fenced.write('', (_, stored) => stored.set('turn/publisher/events', 'a 1'));
-  const client = { ledger, signal: context.signal, checkCursor, checkGrant: async () => {} };
+  const client = { ledger, signal: context.signal, isScoped: false, checkCursor, checkGrant: async () => {} };
   const stops: string[] = [];
   const events = new LastEvents({
     ...{ delivery: { ...identity, client, records, database }, activity, rewind: true },
