@@ -69,7 +69,7 @@ export class FilterCatchUp {
     // Without the last holder's filter, it is unknown what was handled since this instance started.
     const entries = held === undefined ? found : heldUpTo([...found, this.#ownEntry(partition, stored.position)], through);
     const isCovered = held !== undefined && includes(held, this.#filter);
-    const next = isCovered ? stored : await this.#withSkipped(takeover, entries);
+    const next = isCovered ? stored : fenced(await this.#withSkipped(takeover, entries), stored);
     await records.atomically(async (now) => {
       if ((await now.read(partition)) !== stored.position) throw new CheckpointMoved('another instance has moved the checkpoint');
       if (next !== stored) await now.reopen(partition, next, ledger.cluster);
@@ -135,6 +135,14 @@ export class FilterCatchUp {
       hint: `call ${move(first)} to handle them and repeat all later transactions, or ${move(offsetOf(stored.position) + 1)} to continue without them. Then start it again`,
     });
   }
+}
+
+/**
+ * A late write of the previous holder would skip more. It expects the stored cursor, so it fails against the same
+ * position in the form of an offset.
+ */
+function fenced(next: Checkpoint, stored: Checkpoint): Checkpoint {
+  return next.position === stored.position ? { ...next, position: String(offsetOf(next.position)) } : next;
 }
 
 function isLate({ timestamp }: CommittedTransaction): boolean {

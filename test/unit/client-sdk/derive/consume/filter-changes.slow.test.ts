@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type ConsumeOptions, Ledgerline } from '@ledgerline/client';
+import { ConsumerRecords } from '@ledgerline/client/internal';
 import { memoryStore } from '@ledgerline/client/memory';
 import { memoryLedger } from '@ledgerline/client/testing';
 import { needs } from '../../../../support/prerequisites.ts';
@@ -94,6 +95,19 @@ test('skipped transactions survive a failure in the middle of their handling', a
   await start(SALES).drain();
   await start(BOTH).drain();
   assert.deepEqual(handled, [2, 4, 1, 3]);
+});
+
+test('a late write of the old holder cannot move the checkpoint past what the new one is handling', async () => {
+  await using world = await setUp();
+  await world.pay('sale', 1);
+  await world.start(SALES).drain();
+  const records = new ConsumerRecords(world.store, 'bank');
+  const from = (await records.resume(1)) ?? assert.fail();
+  const { place = assert.fail() } = await world.pay('payout', 2);
+  const moves: boolean[] = [];
+  const handle = async () => moves.push(await records.move(1, { from, to: { position: place, ahead: undefined }, deadLetters: [] }));
+  await world.start({ ...BOTH, handle }).drain();
+  assert.deepEqual([moves, await records.read(1)], [[false], place]);
 });
 
 test('a wider filter gets nothing from before its first instance', async () => {

@@ -130,7 +130,8 @@ test('tags, key prefixes to read and a limit on holds are set, listed, checked a
   );
   for (const flags of ['--key-prefix x:*', '--read-tag *', '--read-key pay:*', '--read a:*:b']) {
     const { code, err } = await run(`grants set cards --partition 1 ${flags}`);
-    assert.deepEqual([code, /INVALID: .*is not a wildcard/.test(err)], [7, true], err);
+    assert.match(err, /INVALID: .*is not a wildcard/);
+    assert.equal(code, 7);
   }
 });
 
