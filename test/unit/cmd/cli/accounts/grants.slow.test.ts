@@ -130,7 +130,7 @@ test('tags, key prefixes to read and a limit on holds are set, listed, checked a
   );
   for (const flags of ['--key-prefix x:*', '--read-tag *', '--read-key pay:*', '--read a:*:b']) {
     const { code, err } = await run(`grants set cards --partition 1 ${flags}`);
-    assert.match(err, /INVALID: .*is not a wildcard/);
+    assert.match(err, /INVALID: .*is not a wildcard.*\n.*correct the grant/);
     assert.equal(code, 7);
   }
 });
