@@ -58,8 +58,9 @@ export function prepareCredentials(request: FastifyRequest, { tokens, issuers }:
 }
 
 /**
- * Throws UNAUTHENTICATED, FORBIDDEN if no rule admits a JWT or a token would be ignored, or UNAVAILABLE if a token cannot
- * be checked. A token takes precedence, even if it is invalid, so that a revoked one cannot fall back to a certificate.
+ * Throws UNAUTHENTICATED, FORBIDDEN if no rule admits a JWT or a token would be ignored, or UNAVAILABLE if a token
+ * cannot be checked. A token takes precedence, even if it is invalid, so that a revoked token cannot fall back to the
+ * certificate of a proxy.
  */
 export function authenticate(request: FastifyRequest, { tokens, issuers, certificates, anonymous, isInMemory }: Credentials): HttpCaller {
   const bearers = tokens ?? issuers;
@@ -89,7 +90,7 @@ export function authenticate(request: FastifyRequest, { tokens, issuers, certifi
 
 const FORWARDING_HEADER = /^(?:forwarded|via|x-forwarded-.*|x-real-ip)$/;
 
-/** Such a caller expects to be identified, and would get the rights of the gateway, which may be wider than its own. */
+/** Such a caller expects to be identified, and would get the gateway's rights, which may be wider than its own. */
 function checkAnonymous({ headers }: FastifyRequest): void {
   if (headers.authorization) throw ignoredToken();
   const forwarding = Object.keys(headers).find((name) => FORWARDING_HEADER.test(name));

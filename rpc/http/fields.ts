@@ -291,7 +291,7 @@ export function checked<Schema extends z.ZodType>(
   throw new Problem('INVALID', `${subject} is ${shown(found)}: ${expected}`);
 }
 
-/** Earlier gateways accepted a null limit, and earlier clients omitted other null fields, so the write may have paid. */
+/** Earlier gateways accepted a null limit, and earlier clients omitted null fields, so the write may have paid. */
 function nullField(subject: string, name: PropertyKey | undefined): Problem {
   const value = name === 'min' || name === 'max' ? 'a value, or "none" for no limit' : 'a value';
   const advice = `send ${value}, or omit the field if you intend its default`;

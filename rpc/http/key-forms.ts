@@ -92,7 +92,7 @@ export async function resolveKey(ledger: Ledgerline, forms: readonly Key[], opti
     return commit;
   }
   let result: ResolveAnswer = { kind: 'void' };
-  // `lookupKey` reports the void of the first form. That is written last, so an interrupted call never appears complete.
+  // `lookupKey` reports the first form's void. That is written last, so an interrupted call never appears complete.
   for (const form of [...lookups.keys()].reverse()) {
     const answer = await resolve(form);
     if (answer.kind === 'committed') return answer;

@@ -1,6 +1,6 @@
 // The errors of the HTTP API, and their RFC 9457 problem documents. This file decides the status and the `outcome` that
 // a caller sees: a 4xx never hides a write that may have committed, and a 5xx never claims that a write did not. A 4xx
-// has an unknown outcome only for WOULD_DECLINE, and for a refusal of a request that another gateway may have committed.
+// has an unknown outcome only for WOULD_DECLINE, and for a refused write that another gateway may have committed.
 import { type ErrorCode, LedgerlineError } from '@ledgerline/client';
 import { refusalOf } from '@ledgerline/client/internal';
 import type { z } from 'zod';

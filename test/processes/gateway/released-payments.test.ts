@@ -1,5 +1,5 @@
-// A payment that a gateway of the last release made through a form that is now refused is not paid again by a caller who
-// follows the hint of the refusal.
+// A payment that a gateway of the last release made through a form that is now refused is not paid again by a caller
+// who follows the hint of the refusal.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { newToken } from '../../../cmd/gateway/token-file.ts';

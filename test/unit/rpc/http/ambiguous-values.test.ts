@@ -31,7 +31,8 @@ test('the gateway refuses a point, an exponent or a null limit in any field, and
     const response = await api.post(`/v1/${path}`, 'k', body);
     assertProblem(response, [400, 'INVALID'], pattern);
     const hasKey = path !== 'accounts';
-    assert.deepEqual([response.json.outcome, /keep the key/.test(response.json.hint)], [hasKey ? 'unknown' : 'none', hasKey], body);
+    assert.equal(response.json.outcome, hasKey ? 'unknown' : 'none', body);
+    assert.match(response.json.hint, hasKey ? /keep the key/ : /^(?!.*keep the key)/, body);
   }
   assertProblem(await api.send('PATCH', '/v1/accounts/shop', { key: 'k', body: { min: null } }), [400, 'INVALID'], /`min` is null/);
   assert.equal(await memory.ledger.committedOffset(), before);
