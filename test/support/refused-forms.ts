@@ -1,4 +1,4 @@
-// The payments that the client of version 0.8.0 made by default, and that the SDK now refuses, each with its correction.
+// The payments that the client of version 0.8.0 made by default, and that the SDK now refuses, with their corrections.
 import type { Ledgerline } from '@ledgerline/client';
 
 export interface RefusedForm {

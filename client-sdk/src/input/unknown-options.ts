@@ -1,5 +1,5 @@
-// Refuses the options that a call would otherwise ignore, such as a misspelled filter or time limit. option-names.ts has
-// the names. An option that is `undefined` is absent.
+// Refuses the options that a call would otherwise ignore, such as a misspelled filter or time limit. option-names.ts
+// has the names. An option that is `undefined` is absent.
 import type { CallOptions, RetryInput, TransactionInput } from '../api/api.ts';
 import type { HandlerContext } from '../api/api-derive.ts';
 import { invalid, type LedgerlineError } from '../api/errors.ts';

@@ -40,7 +40,7 @@ export class FirstUse {
     this.#hasAttemptInDoubt = true;
   }
 
-  /** Call this once the transaction at `offset` matches the request. Returns the error if it is that of another call. */
+  /** Call this once the transaction at `offset` matches the request. Returns the error if another call made it. */
   maybeReuseError(key: KeyInput, { offset, duplicate }: Pick<SubmitReceipt, 'offset' | 'duplicate'>): LedgerlineError | undefined {
     const mayBeOwn = !duplicate || (this.#hasAttemptInDoubt && offset > this.#committedAtStart);
     // A new commit is always the call's own, even at an offset that `acknowledge: received` has assigned before.

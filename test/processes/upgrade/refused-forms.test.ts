@@ -1,5 +1,5 @@
-// The client of the last release pays through each form that the SDK now refuses. A service that is upgraded and retries
-// must not pay again, and a replay must bring each payment back.
+// The client of the last release pays through each form that the SDK now refuses. A service that is upgraded and
+// retries must not pay again, and a replay must bring each payment back.
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { type Ledgerline, LedgerlineError } from '@ledgerline/client';

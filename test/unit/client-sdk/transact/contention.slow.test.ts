@@ -60,7 +60,7 @@ test('pipelined histories of two clients are serial, also with declines, retries
   const call = async (ledger: Ledgerline, name: string): Promise<void> => {
     const [first, second, target] = [random.pick(keys), random.pick(keys), random.pick(keys)];
     const isDeclined = random.chance(0.1);
-    const key = random.chance(0.2) ? `request-${random.integer(1, 5)}` : undefined;
+    const key = random.chance(0.2) ? `request-${random.integer(1, 5)}` : isDeclined ? name : undefined;
     if (random.chance(0.05)) await ledger.submit({ type: 'blïnd', deltas: [{ put: target, value: `blind ${name}` }] });
     const done = ledger.transact({ ...PATIENT, key }, async (decision) => {
       const reads = [
@@ -91,7 +91,7 @@ test('a result that depends on a pending write is discarded if that write is dec
     await increment(decision);
     decision.transfer({ from: 'unknown', to: 'absent', amount: 1n });
   };
-  const failure = failureOf(ledger.transact(PATIENT, declined));
+  const failure = failureOf(ledger.transact({ ...PATIENT, key: 'declined' }, declined));
   const seen: (string | undefined)[] = [];
   const { value } = await ledger.transact({ type: 'read' }, async (decision) => {
     // This read shares a request with that of the writer, which submits one event-loop iteration later.
