@@ -3676,6 +3676,7 @@ export namespace ledgerline {
 					operations: Uint8Array;
 					sharedRefunds: number[];
 					timestamp: number;
+					earlier: ledgerline.client.v1.ReplayRequest.Earlier[];
 					static encode(message: ledgerline.client.v1.ReplayRequest.Item.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 					static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.ReplayRequest.Item & ledgerline.client.v1.ReplayRequest.Item.$Shape;
 				}
@@ -3687,9 +3688,28 @@ export namespace ledgerline {
 						operations?: Uint8Array;
 						sharedRefunds?: number[];
 						timestamp?: number;
+						earlier?: ledgerline.client.v1.ReplayRequest.Earlier.$Properties[];
 						$unknowns?: Uint8Array[];
 					}
 					type $Shape = ledgerline.client.v1.ReplayRequest.Item.$Properties;
+				}
+				class Earlier {
+					constructor(properties?: ledgerline.client.v1.ReplayRequest.Earlier.$Properties);
+					$unknowns?: Uint8Array[];
+					offset: number;
+					mutations: Uint8Array;
+					outcome: Uint8Array;
+					static encode(message: ledgerline.client.v1.ReplayRequest.Earlier.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+					static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.ReplayRequest.Earlier & ledgerline.client.v1.ReplayRequest.Earlier.$Shape;
+				}
+				namespace Earlier {
+					interface $Properties {
+						offset?: number;
+						mutations?: Uint8Array;
+						outcome?: Uint8Array;
+						$unknowns?: Uint8Array[];
+					}
+					type $Shape = ledgerline.client.v1.ReplayRequest.Earlier.$Properties;
 				}
 			}
 			class ReplayResponse {

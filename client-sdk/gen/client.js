@@ -17713,6 +17713,7 @@ export const ledgerline = $root.ledgerline = (() => {
 				ReplayRequest.Item = (function() {
 					const Item = function (properties) {
 						this.sharedRefunds = [];
+						this.earlier = [];
 						if (properties)
 							for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
 								if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -17724,6 +17725,7 @@ export const ledgerline = $root.ledgerline = (() => {
 					Item.prototype.operations = $util.newBuffer([]);
 					Item.prototype.sharedRefunds = $util.emptyArray;
 					Item.prototype.timestamp = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+					Item.prototype.earlier = $util.emptyArray;
 					Item.encode = function (message, writer, _depth) {
 						if (!writer)
 							writer = $Writer.create();
@@ -17743,6 +17745,9 @@ export const ledgerline = $root.ledgerline = (() => {
 							writer.uint32(42).uint32s(message.sharedRefunds);
 						if (message.timestamp != null && $Object.hasOwnProperty.call(message, "timestamp") && (typeof message.timestamp === "object" ? message.timestamp.low || message.timestamp.high : message.timestamp !== 0))
 							writer.uint32(48).uint64(message.timestamp);
+						if (message.earlier != null && message.earlier.length)
+							for (let i = 0; i < message.earlier.length; ++i)
+								$root.ledgerline.client.v1.ReplayRequest.Earlier.encode(message.earlier[i], writer.uint32(58).fork(), _depth + 1).ldelim();
 						if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
 							for (let i = 0; i < message.$unknowns.length; ++i)
 								writer.raw(message.$unknowns[i]);
@@ -17834,6 +17839,14 @@ export const ledgerline = $root.ledgerline = (() => {
 										delete message.timestamp;
 									continue;
 								}
+							case 7: {
+									if (wireType !== 2)
+										break;
+									if (!(message.earlier && message.earlier.length))
+										message.earlier = [];
+									message.earlier.push($root.ledgerline.client.v1.ReplayRequest.Earlier.decode(reader, reader.size(), $undefined, _depth + 1));
+									continue;
+								}
 							}
 							reader.skipType(wireType, _depth, tag);
 							if (!reader.discardUnknown) {
@@ -17851,6 +17864,106 @@ export const ledgerline = $root.ledgerline = (() => {
 						return message;
 					};
 					return Item;
+				})();
+				ReplayRequest.Earlier = (function() {
+					const Earlier = function (properties) {
+						if (properties)
+							for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+								if (properties[keys[i]] != null && keys[i] !== "__proto__")
+									this[keys[i]] = properties[keys[i]];
+					};
+					Earlier.prototype.offset = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+					Earlier.prototype.mutations = $util.newBuffer([]);
+					Earlier.prototype.outcome = $util.newBuffer([]);
+					Earlier.encode = function (message, writer, _depth) {
+						if (!writer)
+							writer = $Writer.create();
+						if (_depth === $undefined)
+							_depth = 0;
+						if (_depth > $util.recursionLimit)
+							throw $Error("max depth exceeded");
+						if (message.offset != null && $Object.hasOwnProperty.call(message, "offset") && (typeof message.offset === "object" ? message.offset.low || message.offset.high : message.offset !== 0))
+							writer.uint32(8).uint64(message.offset);
+						if (message.mutations != null && $Object.hasOwnProperty.call(message, "mutations") && message.mutations.length)
+							writer.uint32(18).bytes(message.mutations);
+						if (message.outcome != null && $Object.hasOwnProperty.call(message, "outcome") && message.outcome.length)
+							writer.uint32(26).bytes(message.outcome);
+						if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+							for (let i = 0; i < message.$unknowns.length; ++i)
+								writer.raw(message.$unknowns[i]);
+						return writer;
+					};
+					Earlier.decode = function (reader, length, _end, _depth, _target) {
+						if (!(reader instanceof $Reader))
+							reader = $Reader.create(reader);
+						if (_depth === $undefined)
+							_depth = 0;
+						if (_depth > $Reader.recursionLimit)
+							throw $Error("max depth exceeded");
+						let end, message, value;
+						if (length === $undefined)
+							end = reader.len;
+						else {
+							end = reader.pos + length;
+							if (end > reader.len)
+								throw $RangeError("index out of range");
+							length = reader.len;
+							reader.len = end;
+						}
+						message = _target || new $root.ledgerline.client.v1.ReplayRequest.Earlier();
+						while (reader.pos < end) {
+							let start = reader.pos;
+							let tag = reader.tag();
+							if (tag === _end) {
+								_end = $undefined;
+								break;
+							}
+							let wireType = tag & 7;
+							switch (tag >>>= 3) {
+							case 1: {
+									if (wireType !== 0)
+										break;
+									if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+										message.offset = value;
+									else
+										delete message.offset;
+									continue;
+								}
+							case 2: {
+									if (wireType !== 2)
+										break;
+									if ((value = reader.bytes()).length)
+										message.mutations = value;
+									else
+										delete message.mutations;
+									continue;
+								}
+							case 3: {
+									if (wireType !== 2)
+										break;
+									if ((value = reader.bytes()).length)
+										message.outcome = value;
+									else
+										delete message.outcome;
+									continue;
+								}
+							}
+							reader.skipType(wireType, _depth, tag);
+							if (!reader.discardUnknown) {
+								$util.makeProp(message, "$unknowns", false);
+								(message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+							}
+						}
+						if (length !== $undefined) {
+							if (reader.pos !== end)
+								throw $RangeError("index out of range");
+							reader.len = length;
+						}
+						if (_end !== $undefined)
+							throw $Error("missing end group");
+						return message;
+					};
+					return Earlier;
 				})();
 				return ReplayRequest;
 			})();

@@ -13,6 +13,7 @@ const item = message({
   operations: bytes,
   sharedRefunds: repeated(uint32),
   timestamp: uint64,
+  earlier: repeated(message({ offset: uint64, mutations: bytes, outcome: bytes })),
 });
 export type ReplayItem = ValueOf<typeof item>;
 

@@ -3,6 +3,7 @@
 import { byteString, equalBytes } from '#model/bytes.js';
 import { LINKS, type Movement, type Outcome, type TransactionRef } from '#model/outcome.js';
 import type { AccountOperation } from '../vocabulary/accounts.ts';
+import { AssertionError } from '../vocabulary/assert.ts';
 import type { Replay } from '../vocabulary/types.ts';
 import type { Draft } from './draft.ts';
 import type { Hold } from './holds.ts';
@@ -13,6 +14,16 @@ import { runOperations } from './rules.ts';
 
 /** Unless the result is `undefined`, the draft must be discarded. */
 export function runReplay(operations: readonly AccountOperation[], replay: Replay, context: RuleContext): Failure | undefined {
+  try {
+    return runAll(operations, replay, context);
+  } catch (error) {
+    // The rules assert that earlier transactions agree with the state. Those that a client has supplied need not.
+    if (error instanceof AssertionError && replay.earlier.size > 0) return 'other-effects';
+    throw error;
+  }
+}
+
+function runAll(operations: readonly AccountOperation[], replay: Replay, context: RuleContext): Failure | undefined {
   const { draft } = context;
   const { outcome, sharedRefunds } = replay;
   for (const [position, operation] of operations.entries()) {

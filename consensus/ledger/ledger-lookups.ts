@@ -5,13 +5,13 @@ import { byteString } from '#model/bytes.js';
 import { clearedHoldId, endedHoldId, endedHoldOf, reversedId, stepId, stepIsEmpty } from '../accounts/derived-records.ts';
 import type { EndedHold } from '../accounts/holds.ts';
 import type { PendingAccounts } from '../accounts/pending-accounts.ts';
-import type { ReportedHolds } from '../accounts/reported-holds.ts';
-import { INTACT, lastStepNumber, REVERSED, type ReversalState } from '../accounts/reversal-state.ts';
-import { LOOKUP_NEEDED, type LookupOutcome, type RuleLookups, type UnreadableLegs } from '../accounts/rule-context.ts';
+import { type ReportedHolds, reportedHolds } from '../accounts/reported-holds.ts';
+import { INTACT, lastStepNumber, lastStepsIn, REVERSED, type ReversalState } from '../accounts/reversal-state.ts';
+import { isGone, LOOKUP_NEEDED, type LookupOutcome, type RuleLookups, type UnreadableLegs } from '../accounts/rule-context.ts';
 import type { ByteString } from '../vocabulary/accounts.ts';
 import { defined } from '../vocabulary/assert.ts';
 import type { Mutation } from '../vocabulary/effects.ts';
-import type { Key } from '../vocabulary/types.ts';
+import type { Key, Replay } from '../vocabulary/types.ts';
 import type { AccountLookup, RequiredLookups } from './account-lookup.ts';
 import type { NamedKeyLookup } from './admission.ts';
 import type { KeyHolder } from './overlay.ts';
@@ -23,13 +23,22 @@ export interface LookupSources {
   readonly isEvicted: (key: Key) => boolean;
 }
 
+interface LookupOptions {
+  readonly wanted?: RequiredLookups;
+  readonly replay: Replay | undefined;
+}
+
 export class LedgerLookups implements RuleLookups {
   readonly #sources: LookupSources;
   readonly #lookup: AccountLookup | undefined;
   /** If set, lookups that have no result yet are added to it. */
   readonly #wanted: RequiredLookups | undefined;
+  readonly #supplied: Replay['earlier'] | undefined;
+  /** The last transaction whose mutations were needed, and are neither retained nor supplied. */
+  goneOffset: number | undefined;
 
-  constructor(sources: LookupSources, lookup: AccountLookup | undefined, wanted?: RequiredLookups) {
+  constructor(sources: LookupSources, lookup: AccountLookup | undefined, { wanted, replay }: LookupOptions) {
+    this.#supplied = replay?.earlier;
     this.#sources = sources;
     this.#lookup = lookup;
     this.#wanted = wanted;
@@ -82,9 +91,10 @@ export class LedgerLookups implements RuleLookups {
   #stateAfter(step: KeyHolder, { offset, number }: { offset: number; number: number }): LookupOutcome<ReversalState | UnreadableLegs> {
     if (stepIsEmpty(step.content as Uint8Array)) return { ...REVERSED, number };
     const mutations = this.mutationsAt(step.offset);
-    return typeof mutations === 'string'
-      ? mutations
-      : defined(this.#lookup, 'the lookup of loaded mutations').lastStepIn(mutations, offset);
+    if (typeof mutations === 'string') return mutations;
+    // Unlike the log, a replay can supply a transaction that lacks the step.
+    if (mutations === this.#supplied?.get(step.offset)?.mutations) return lastStepsIn(mutations).get(offset) ?? 'compacted';
+    return defined(this.#lookup, 'the lookup of loaded mutations').lastStepIn(mutations, offset);
   }
 
   probeStateLater(offset: number): void {
@@ -95,11 +105,15 @@ export class LedgerLookups implements RuleLookups {
     if (offset > this.#sources.appliedOffset()) return this.#sources.pending().mutationsAt(offset);
     const mutations = this.#lookup?.mutations.get(offset);
     if (mutations === undefined) (this.#wanted?.offsets ?? this.#lookup?.missed)?.add(offset);
-    return mutations ?? LOOKUP_NEEDED;
+    if (!isGone(mutations)) return mutations ?? LOOKUP_NEEDED;
+    const supplied = this.#supplied?.get(offset);
+    if (supplied === undefined) this.goneOffset = offset;
+    return supplied?.mutations ?? mutations;
   }
 
   holdsAt(offset: number): ReportedHolds | undefined {
-    return this.#lookup?.holds.get(offset);
+    const supplied = this.#supplied?.get(offset);
+    return this.#lookup?.holds.get(offset) ?? (supplied && reportedHolds(supplied.outcome));
   }
 
   #hasRecord(id: Uint8Array): LookupOutcome<boolean> {

@@ -1,4 +1,5 @@
 // The admission checks of a replayed transaction, which replace those of its conditions (docs/internals/replay.md).
+import { isFutureDate } from '../accounts/rules.ts';
 import type { AccountRequest } from '../vocabulary/accounts.ts';
 import type { ClusterLimits, Replay, Submission } from '../vocabulary/types.ts';
 import type { AdmissionDecision } from './admission.ts';
@@ -24,8 +25,18 @@ export function refusalOfReplay(submission: Submission, { offset }: Replay, targ
   return holder && answered(refused({ code: holder.isVoid ? 'VOID' : 'KEY_REUSED', offset: holder.offset }));
 }
 
-/** Adds the default value date. Unlike a requested one, it does not need cluster format 3. */
-export function datedRequest(request: AccountRequest, { outcome, timestamp }: Replay): AccountRequest {
-  const effectiveAt = outcome.effectiveAt ?? (outcome.legs.length > 0 ? timestamp : undefined);
+/**
+ * Adds the default value date. Unlike a requested one, it does not need cluster format 3. If the old clock was ahead,
+ * the new timestamp replaces the date, because reads depend on the bound of future dates.
+ */
+export function datedRequest(request: AccountRequest, { outcome, timestamp }: Replay, now: number): AccountRequest {
+  const logged = outcome.effectiveAt ?? (outcome.legs.length > 0 ? timestamp : undefined);
+  const effectiveAt = logged !== undefined && isFutureDate(logged, now) ? undefined : logged;
   return { ...request, annotations: { effectiveAt, tags: outcome.tags } };
+}
+
+/** Names the transaction that the sender must supply. */
+export function withGoneOffset(decision: AdmissionDecision, offset: number | undefined): AdmissionDecision {
+  const isCompacted = decision.kind === 'answered' && decision.result.kind === 'refused' && decision.result.code === 'COMPACTED';
+  return isCompacted && offset !== undefined ? { ...decision, result: { ...decision.result, offset } } : decision;
 }

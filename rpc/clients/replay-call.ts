@@ -1,6 +1,8 @@
 // Serves Replay: validates a batch of logged transactions, and submits it as one message. Admission enforces the pause,
 // the offsets and the order (docs/internals/replay.md).
 import { isUtf8 } from 'node:buffer';
+import { setImmediate } from 'node:timers/promises';
+import { ByteReader } from '#model/bytes.js';
 import { emptyOutcome, type Outcome } from '#model/outcome.js';
 import { readOutcome } from '#model/outcome-reader.js';
 import {
@@ -23,7 +25,8 @@ import {
 } from '#protocol';
 import type { NodeService, PartitionService } from '../../consensus/ports/service.ts';
 import { type AccountOperation, AMOUNT_MAX, LOGGED_TAGS_MAX } from '../../consensus/vocabulary/accounts.ts';
-import type { Refusal, Submission, SubmitResult } from '../../consensus/vocabulary/types.ts';
+import { type Mutation, readMutation } from '../../consensus/vocabulary/effects.ts';
+import type { EarlierTransaction, Refusal, Replay, Submission, SubmitResult } from '../../consensus/vocabulary/types.ts';
 import { ID_BYTES } from '../protocol/digests.ts';
 import { EnvelopeError, type EnvelopeLimits, envelopeOperation, loggedEnvelope } from '../protocol/envelope.ts';
 import { CallFailure } from './call-failure.ts';
@@ -33,8 +36,11 @@ import { negotiateProtocol, partitionOf } from './client-session.ts';
 const CALLER_BYTES_MAX = 4_096;
 /** Unlike a submit, a replay may also have the type of an expiry. */
 const ACCOUNT_TYPE_PREFIX = `${RESERVED_TYPE_PREFIX}account.`;
+/** Parsing yields to the event loop after this many bytes, about a hundred transfers, so that heartbeats go out. */
+const STEP_BYTES_MAX = 16 * 1024;
 const ASCII = /^[\0-\x7f]*$/;
 const NO_POSITIONS: ReadonlySet<number> = new Set();
+const NO_EARLIER: Replay['earlier'] = new Map();
 
 export async function replay(node: NodeService, request: Buffer): Promise<Buffer> {
   const { hello: offered, partition, firstOffset, items } = decodeReplayRequest(request);
@@ -42,7 +48,13 @@ export async function replay(node: NodeService, request: Buffer): Promise<Buffer
   const service = partitionOf(node, partition);
   if (items.length > REPLAY_ITEMS_MAX) throw new CallFailure('INVALID', `a replay has at most ${REPLAY_ITEMS_MAX} items`);
   const submissions: Submission[] = [];
+  let stepBytes = 0;
   for (const item of items) {
+    if (stepBytes >= STEP_BYTES_MAX) {
+      await setImmediate();
+      stepBytes = 0;
+    }
+    stepBytes += bytesOf(item);
     try {
       submissions.push(submissionOf(item, firstOffset + submissions.length, node.genesis.limits));
     } catch (cause) {
@@ -77,7 +89,8 @@ function submissionOf(item: ReplayItem, offset: number, limits: EnvelopeLimits):
   const hasEffects = !envelope.isVoid && item.outcome.length > 0;
   const outcome = hasEffects ? checkedOutcome(readOutcome(new WireReader(item.outcome))) : emptyOutcome();
   const sharedRefunds = item.sharedRefunds.length === 0 ? NO_POSITIONS : new Set(item.sharedRefunds);
-  const replay = { offset, outcome, timestamp: item.timestamp, sharedRefunds };
+  const earlier = item.earlier.length === 0 ? NO_EARLIER : new Map(item.earlier.map((one) => [one.offset, earlierOf(one)]));
+  const replay = { offset, outcome, timestamp: item.timestamp, sharedRefunds, earlier };
   if (envelope.isVoid) return { ...envelope, replay };
   if (item.content.length !== ID_BYTES) throw new WireError(`a content hash has ${ID_BYTES} bytes`);
   if (!hasEffects && item.operations.length > 0) throw new WireError('account operations need their outcome');
@@ -90,6 +103,24 @@ function submissionOf(item: ReplayItem, offset: number, limits: EnvelopeLimits):
   const annotations = name || effectiveAt !== undefined || tags !== '' ? { effectiveAt, tags } : undefined;
   const accounts = { operations: operationsIn(item.operations), annotations, caller: name ? { name, via } : undefined, keyBytes };
   return { ...envelope, content, replay, accounts };
+}
+
+function bytesOf({ transaction, outcome, operations, earlier }: ReplayItem): number {
+  return earlier.reduce(
+    (sum, one) => sum + one.mutations.length + one.outcome.length,
+    transaction.length + outcome.length + operations.length,
+  );
+}
+
+function earlierOf({ mutations: bytes, outcome }: ReplayItem['earlier'][number]): EarlierTransaction {
+  const mutations: Mutation[] = [];
+  try {
+    for (const reader = new ByteReader(bytes); !reader.isAtEnd; ) mutations.push(readMutation(reader));
+  } catch {
+    throw new WireError('the mutations of an earlier transaction are malformed');
+  }
+  // The outcome of the item has the tags that it has inherited.
+  return { mutations: mutations.filter(({ kind }) => kind !== 'tags'), outcome: checkedOutcome(readOutcome(new WireReader(outcome))) };
 }
 
 function operationsIn(bytes: Uint8Array): AccountOperation[] {

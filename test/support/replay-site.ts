@@ -7,6 +7,7 @@ import { decodeReplayResponse, encodeReplayRequest, encodeTransaction, type Repl
 import { originalsOf, replayItem, voidItem } from '../../cmd/restore/reconcile/replay-items.ts';
 import { type Change, isUnpaid, type LoggedTransaction, transactionsIn } from '../../cmd/restore/source/logged-changes.ts';
 import type { PartitionService } from '../../consensus/ports/service.ts';
+import type { StorageOptions } from '../../consensus/ports/storage-options.ts';
 import { DEFAULT_CLUSTER_LIMITS } from '../../consensus/vocabulary/limits.ts';
 import type { ClusterLimits, SubmitResult } from '../../consensus/vocabulary/types.ts';
 import { replay } from '../../rpc/clients/replay-call.ts';
@@ -29,6 +30,7 @@ export interface RestoreOptions {
   /** How far the clock of the restored cluster is ahead of this one's. */
   readonly aheadMs?: number;
   readonly limits?: ClusterLimits;
+  readonly storage?: Partial<StorageOptions>;
 }
 
 export class ReplaySite {
@@ -53,8 +55,15 @@ export class ReplaySite {
   }
 
   /** A paused cluster with a prefix of this log. */
-  async restored({ fork, nodes = 1, format = this.format, aheadMs = 5_000, limits = DEFAULT_CLUSTER_LIMITS }: RestoreOptions) {
-    const cluster = new TestCluster(nodes, {}, { paused: true, limits });
+  async restored({
+    fork,
+    nodes = 1,
+    format = this.format,
+    aheadMs = 5_000,
+    limits = DEFAULT_CLUSTER_LIMITS,
+    storage = {},
+  }: RestoreOptions) {
+    const cluster = new TestCluster(nodes, storage, { paused: true, limits });
     const { entries, hardState } = this.leader.log;
     for (const host of cluster.hosts) {
       host.log.entries = entries.filter(({ firstOffset, count }) => firstOffset + count <= fork + 1);
@@ -66,6 +75,22 @@ export class ReplaySite {
     await cluster.time.until(() => site.partition.status().pause === 'paused');
     assert.equal(site.lastOffset, fork);
     return site;
+  }
+
+  /** A running node would distrust the step of its clock. */
+  async restartAhead(aheadMs: number): Promise<void> {
+    await this.cluster.stop(this.leader);
+    this.leader.clockMs += aheadMs;
+    await this.cluster.start(this.leader);
+    await this.cluster.leading();
+  }
+
+  /** Adds voids until the log so far is deleted. It needs the retention `snapshot`. */
+  async compact(): Promise<void> {
+    for (const { lastOffset } = this; this.leader.log.base.nextOffset <= lastOffset; ) {
+      await this.cluster.resolved(this.sendVoid(named(`before-snapshot-${this.lastOffset}`)));
+      await this.cluster.snapshot();
+    }
   }
 
   get partition(): PartitionService {

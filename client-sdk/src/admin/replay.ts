@@ -10,27 +10,42 @@ interface ReplayBatch {
   readonly partition: number;
   readonly firstOffset: number;
   readonly items: readonly ReplayItem[];
+  /** The timeout of the first attempt. */
+  readonly attemptMs?: number;
   readonly signal: AbortSignal;
 }
 
-/** Returns a final refusal, and retries the others. A leader of an earlier release yields `unsupported`. */
-export function replayBatch(ledger: object, batch: ReplayBatch): Promise<ReplayAnswer | typeof UNSUPPORTED> {
+interface ReplayResult {
+  readonly answer: ReplayAnswer | typeof UNSUPPORTED;
+  /** An earlier attempt has an unknown outcome, so a refusal does not prove that no item has committed. */
+  readonly wasResent: boolean;
+}
+
+/**
+ * Returns a final refusal, and retries the others. After each slow attempt, it sends only the first half of the items.
+ * A leader of an earlier release yields `unsupported`.
+ */
+export function replayBatch(ledger: object, batch: ReplayBatch): Promise<ReplayResult> {
   return Reflect.get(ledger, REPLAY)(batch);
 }
 
 const UNSUPPORTED = { kind: 'unsupported' } as const;
 
-export function sendReplay(context: ClientContext, { signal, ...batch }: ReplayBatch): ReturnType<typeof replayBatch> {
+export function sendReplay(context: ClientContext, { signal, attemptMs, items, ...batch }: ReplayBatch): Promise<ReplayResult> {
   const { cluster } = context;
   const unimplemented = { kind: 'refused', code: 'INVALID', outcome: 'none' } as const;
   return withScope(context, { signal, partition: batch.partition }, async (scope) => {
     const answer = await callLeader<Exclude<ReplayAnswer, { kind: 'refused' }>>(cluster, scope, {
       method: 'replay',
-      request: () => encodeReplayRequest({ hello: cluster.hello(), ...batch }),
+      request: (waitFactor) =>
+        encodeReplayRequest({ hello: cluster.hello(), ...batch, items: items.slice(0, Math.ceil(items.length / waitFactor)) }),
       decode: decodeReplayResponse,
-      writes: batch.items.length > 0,
+      writes: items.length > 0,
+      // `isInDoubt` then describes only the earlier attempts.
+      wroteNothing: () => true,
+      ...(attemptMs !== undefined && { attemptMs }),
       unimplemented,
     });
-    return answer === unimplemented ? UNSUPPORTED : answer;
+    return { answer: answer === unimplemented ? UNSUPPORTED : answer, wasResent: scope.isInDoubt };
   });
 }

@@ -4,7 +4,8 @@ import type { Ledgerline } from '@ledgerline/client';
 import { Comparison } from './comparison.ts';
 import type { ReconcileContext } from './context.ts';
 import type { Plan } from './plan.ts';
-import { type Applied, replay } from './replay.ts';
+import { replay } from './replay.ts';
+import type { Applied } from './replay-sender.ts';
 import { isPaused, notPausedError, RUN_AGAIN } from './restored-log.ts';
 
 /** Concurrent voids share a commit. Each is a call of its own, and a node limits the calls of a connection. */

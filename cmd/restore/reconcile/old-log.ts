@@ -23,6 +23,7 @@ export class OldLog {
   /** Where the source of the restore ended. A log that ends earlier is a stale copy, whatever it seems to prove. */
   readonly sourceEnd: number;
   readonly #copies: readonly Copy[];
+  #recentEntry: Entry | undefined;
 
   private constructor(copies: readonly Copy[], known: Pick<OldLog, 'partition' | 'provenOffset' | 'isComplete' | 'sourceEnd'>) {
     this.#copies = copies;
@@ -61,6 +62,14 @@ export class OldLog {
   async entryAt(offset: number): Promise<Entry | undefined> {
     for await (const entry of (await this.#seek(offset))?.entries ?? []) if (entry.firstOffset + entry.count > offset) return entry;
     return undefined;
+  }
+
+  /** The transaction at this offset, if a copy has it. */
+  async transactionAt(offset: number): Promise<LoggedTransaction | undefined> {
+    const isRecent = (entry: Entry | undefined) =>
+      entry !== undefined && entry.firstOffset <= offset && offset < entry.firstOffset + entry.count;
+    if (!isRecent(this.#recentEntry)) this.#recentEntry = await this.entryAt(offset);
+    return this.#recentEntry && transactionsIn(this.#recentEntry, offset, offset)[0];
   }
 
   /** Throws `HISTORY_GAP` unless the copies join up from this offset on. */

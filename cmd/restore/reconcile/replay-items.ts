@@ -1,10 +1,12 @@
 // Turns a logged transaction into an item of the call Replay, with operations that have its effects. The table in
 // docs/internals/replay.md specifies them.
+import { ByteWriter } from '#model/bytes.js';
 import type { Movement, OutcomeHold, OutcomeLeg, TransactionKey } from '#model/outcome.js';
 import { TransferRow } from '#model/transfer-row.js';
 import { encodeAccountOperations, encodeTransaction, type ReplayItem, VOID_TYPE, type WireAccountOperation } from '#protocol';
 import { defined } from '../../../consensus/vocabulary/assert.ts';
-import { type Mutation, mutationsOf } from '../../../consensus/vocabulary/effects.ts';
+import { type Mutation, mutationsOf, writeMutation } from '../../../consensus/vocabulary/effects.ts';
+import { postedOf } from '../../../consensus/vocabulary/posted.ts';
 import type { Change, LoggedTransaction } from '../source/logged-changes.ts';
 import { plainDigestOf } from './fingerprint.ts';
 
@@ -14,7 +16,7 @@ type HoldChange = Extract<Mutation, { readonly kind: 'change' | 'revision' }>;
 
 export function voidItem(key: TransactionKey): ReplayItem {
   const transaction = encodeTransaction({ type: VOID_TYPE, header: 0, locks: [], key, seen: undefined, data: NO_BYTES });
-  return { transaction, content: NO_BYTES, outcome: NO_BYTES, operations: NO_BYTES, sharedRefunds: [], timestamp: 0 };
+  return { transaction, content: NO_BYTES, outcome: NO_BYTES, operations: NO_BYTES, sharedRefunds: [], timestamp: 0, earlier: [] };
 }
 
 /** The offsets of the transactions that this one refunds or reinstates. */
@@ -31,10 +33,8 @@ export function replayItem(
   changes: readonly Change[],
   originals: ReadonlyMap<number, TransactionKey>,
 ): ReplayItem {
-  const { row, outcome, timestamp } = transaction;
+  const { row, timestamp } = transaction;
   const derived = new Derivation(transaction, changes, originals);
-  if (row instanceof TransferRow) for (const _ of outcome.legs) derived.addLeg();
-  else derived.addAll(mutationsOf(row.effects));
   return {
     transaction: row.transaction,
     // A plain row has account numbers in place of a hash, and an exclusion can change those.
@@ -43,7 +43,20 @@ export function replayItem(
     operations: encodeAccountOperations(derived.operations),
     sharedRefunds: derived.sharedRefunds,
     timestamp,
+    earlier: [],
   };
+}
+
+/** What the account rules read of a transaction that a later one refunds, or whose hold it clears. */
+export function earlierOf({ offset, row, outcome }: LoggedTransaction): ReplayItem['earlier'][number] {
+  const writer = new ByteWriter();
+  for (const mutation of postedOf(row).mutations()) if (!('settings' in mutation)) writeMutation(writer, mutation);
+  return { offset, mutations: writer.take(), outcome: outcome.holds.length > 0 ? row.outcome : NO_BYTES };
+}
+
+/** The operations of a replay, with the legs of each reversal in its place. */
+export function movementsOf(transaction: LoggedTransaction, changes: readonly Change[]): WireAccountOperation[] {
+  return new Derivation(transaction, changes, undefined).operations;
 }
 
 /** Mutations have account numbers. The outcome has the ids, and lists legs and holds in the same order. */
@@ -52,23 +65,27 @@ class Derivation {
   readonly sharedRefunds: number[] = [];
   readonly #transaction: LoggedTransaction;
   readonly #changes: readonly Change[];
-  readonly #originals: ReadonlyMap<number, TransactionKey>;
+  /** Without them, the legs of a reversal become ordinary ones. */
+  readonly #originals: ReadonlyMap<number, TransactionKey> | undefined;
   readonly #next = { leg: 0, hold: 0, change: 0 };
   /** What the mutations since the last reversal show about the next one. */
   #reversal = { force: false, reinstate: false };
 
-  constructor(transaction: LoggedTransaction, changes: readonly Change[], originals: ReadonlyMap<number, TransactionKey>) {
+  constructor(transaction: LoggedTransaction, changes: readonly Change[], originals: ReadonlyMap<number, TransactionKey> | undefined) {
     this.#transaction = transaction;
     this.#changes = changes;
     this.#originals = originals;
+    const { row, outcome } = transaction;
+    if (row instanceof TransferRow) for (const _ of outcome.legs) this.#addLeg();
+    else this.#addAll(mutationsOf(row.effects));
   }
 
-  addAll(mutations: readonly Mutation[]): void {
+  #addAll(mutations: readonly Mutation[]): void {
     for (let at = 0; at < mutations.length; at++) {
       const mutation = mutations[at] as Mutation;
       switch (mutation.kind) {
         case 'leg':
-          if (!mutation.isReversal) this.addLeg();
+          if (!mutation.isReversal || this.#originals === undefined) this.#addLeg();
           else if (this.#takeLeg().isForced) this.#reversal.force = true;
           break;
         case 'hold': {
@@ -98,7 +115,7 @@ class Derivation {
     }
   }
 
-  addLeg(): void {
+  #addLeg(): void {
     const leg = this.#takeLeg();
     this.operations.push({ kind: 'leg', ...this.#movementOf(leg), force: leg.isForced });
   }
@@ -125,7 +142,7 @@ class Derivation {
   #addStep(step: Extract<Mutation, { readonly kind: 'step' | 'reversed' }>): void {
     const { isRestoring = false, returned = [], shares = [] } = step.kind === 'step' ? step : {};
     this.#reversal.reinstate ||= isRestoring;
-    if (isRestoring) return;
+    if (isRestoring || this.#originals === undefined) return;
     if (shares.length > 0) this.sharedRefunds.push(this.operations.length);
     const of = defined(this.#originals.get(step.offset), 'the key of an original');
     this.operations.push({ kind: 'reverse', of, ...this.#reversal, amounts: returned.length > 0 ? returned : undefined });

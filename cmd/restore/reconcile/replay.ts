@@ -4,40 +4,35 @@ import { randomBytes } from 'node:crypto';
 import { LedgerlineError } from '@ledgerline/client';
 import { replayBatch } from '@ledgerline/client/internal';
 import { LINKS, type TransactionKey } from '#model/outcome.js';
-import { creationOffsetOf, GENERATED_KEY_BYTES, type ReplayItem, type WireRefusal } from '#protocol';
-import { NOT_PAUSED_DETAIL } from '../../../consensus/ledger/pause-refusals.ts';
+import { creationOffsetOf, GENERATED_KEY_BYTES } from '#protocol';
 import { CommandError } from '../../shared/exit.ts';
-import { shellLine } from '../../shared/shell.ts';
-import { type LoggedTransaction, transactionsIn } from '../source/logged-changes.ts';
+import type { LoggedTransaction } from '../source/logged-changes.ts';
 import { Comparison } from './comparison.ts';
 import type { ReconcileContext } from './context.ts';
 import { isObstacle } from './finding.ts';
-import { keyText } from './keys.ts';
 import type { Partition } from './partition.ts';
 import type { Plan } from './plan.ts';
 import { originalsOf, replayItem, voidItem } from './replay-items.ts';
-import { isPaused, notPausedError, RUN_AGAIN } from './restored-log.ts';
+import {
+  type Applied,
+  BATCH_COST_MAX,
+  costOf,
+  type Item,
+  LogMoved,
+  missingText,
+  ReplaySender,
+  stoppedError,
+  unsupportedError,
+} from './replay-sender.ts';
+import { notPausedError, RUN_AGAIN } from './restored-log.ts';
 
-/** A node parses a batch in one step, which must not delay its heartbeats. */
-const BATCH_ITEMS_MAX = 2_048;
-const BATCH_BYTES_MAX = 512 * 1024;
 /** The pass starts again after a change of leader or a foreign write. So many passes in a row may commit nothing. */
 const IDLE_PASSES_MAX = 3;
 const NO_ORIGINALS: ReadonlyMap<number, TransactionKey> = new Map();
 
-/** `transaction` is absent for the padding before a generated key. */
-interface Item {
-  readonly item: ReplayItem;
-  readonly transaction?: LoggedTransaction;
-  readonly isVoid: boolean;
-}
-
-/** The log does not end where the comparison has seen it end. */
-class LogMoved extends Error {}
-
 /** Throws unless the leader can replay, and the caller may. It writes nothing. */
 export async function checkCanReplay(partition: number, { ledger, signal }: ReconcileContext): Promise<void> {
-  if ((await replayBatch(ledger, { partition, firstOffset: 0, items: [], signal })).kind === 'unsupported')
+  if ((await replayBatch(ledger, { partition, firstOffset: 0, items: [], signal })).answer.kind === 'unsupported')
     throw unsupportedError(partition);
 }
 
@@ -45,9 +40,10 @@ export async function checkCanReplay(partition: number, { ledger, signal }: Reco
 export async function replay(plan: Plan, counts: Applied, client: ReconcileContext): Promise<void> {
   const { partition } = plan;
   const { restored, old } = partition;
+  const sender = new ReplaySender(partition, counts, client);
   for (let idlePasses = 0; ; ) {
     const before = counts.replayed + counts.voided;
-    const hasMoved = await new Pass(partition, counts, client).run(plan);
+    const hasMoved = await new Pass(partition, sender, client).run(plan);
     await restored.catchUp();
     if (!hasMoved) return;
     if (!restored.isPaused) throw notPausedError(old.partition);
@@ -60,22 +56,20 @@ export async function replay(plan: Plan, counts: Applied, client: ReconcileConte
   }
 }
 
-export type Applied = Record<'voided' | 'replayed', number>;
-
 class Pass {
   readonly #partition: Partition;
-  readonly #counts: Applied;
+  readonly #sender: ReplaySender;
   readonly #client: ReconcileContext;
   #batch: Item[] = [];
-  #batchBytes = 0;
+  #batchCost = 0;
   /** The offset of the last item, once all have committed. */
   #lastOffset: number;
   /** One batch is in flight while the next is built. It resolves with its failure, if any. */
   #sending: Promise<unknown> = Promise.resolve();
 
-  constructor(partition: Partition, counts: Applied, client: ReconcileContext) {
+  constructor(partition: Partition, sender: ReplaySender, client: ReconcileContext) {
     this.#partition = partition;
-    this.#counts = counts;
+    this.#sender = sender;
     this.#client = client;
     this.#lastOffset = partition.restored.lastOffset;
   }
@@ -115,17 +109,17 @@ class Pass {
 
   /** Returns whether the batch is full. */
   #add(added: Item): boolean {
-    const { transaction, outcome, operations } = added.item;
     this.#lastOffset++;
-    this.#batchBytes += transaction.length + outcome.length + operations.length;
-    return this.#batch.push(added) === BATCH_ITEMS_MAX || this.#batchBytes >= BATCH_BYTES_MAX;
+    this.#batch.push(added);
+    this.#batchCost += costOf(added);
+    return this.#batchCost >= BATCH_COST_MAX;
   }
 
   async #flush(): Promise<void> {
     await this.#settle();
     const batch = this.#batch;
-    [this.#batch, this.#batchBytes] = [[], 0];
-    this.#sending = this.#send(batch, this.#lastOffset - batch.length + 1).catch((error: unknown) => error);
+    [this.#batch, this.#batchCost] = [[], 0];
+    this.#sending = this.#sender.send(batch, this.#lastOffset - batch.length + 1).catch((error: unknown) => error);
     // The comparison rarely waits, and the request must leave before it continues.
     await new Promise(setImmediate);
   }
@@ -133,42 +127,6 @@ class Pass {
   async #settle(): Promise<void> {
     const failure = await this.#sending;
     if (failure !== undefined) throw failure;
-  }
-
-  async #send(batch: readonly Item[], firstOffset: number): Promise<void> {
-    const { ledger, signal, writes } = this.#client;
-    const { partition } = this.#partition.old;
-    for (let done = 0; done < batch.length; ) {
-      const request = { partition, firstOffset: firstOffset + done, items: batch.slice(done).map(({ item }) => item), signal };
-      const answer = await writes.send(
-        () => RUN_AGAIN,
-        () => replayBatch(ledger, request),
-      );
-      if (answer.kind === 'unsupported') throw unsupportedError(partition);
-      if (answer.kind === 'refused') throw await this.#failureOf(batch[done]?.transaction, answer);
-      writes.markPartial();
-      for (const { transaction, isVoid } of batch.slice(done, done + answer.count))
-        if (transaction !== undefined) this.#counts[isVoid ? 'voided' : 'replayed']++;
-      done += answer.count;
-    }
-  }
-
-  async #failureOf(transaction: LoggedTransaction | undefined, { code, detail = 'the key is already used' }: WireRefusal): Promise<Error> {
-    const { partition } = this.#partition.old;
-    if (code === 'SEEN_AHEAD' || transaction === undefined) return new LogMoved();
-    // The leader also refuses while the end of the pause is only pending, which no status shows yet.
-    if (detail === NOT_PAUSED_DETAIL || !(await isPaused(this.#client, partition))) return notPausedError(partition);
-    return this.#stopped(transaction, code, detail);
-  }
-
-  #stopped(transaction: LoggedTransaction, code: string, cause: string): CommandError {
-    const name = `${this.#partition.old.partition}:${keyText(transaction)}`;
-    const hints: Readonly<Record<string, string>> = {
-      NOT_FINALIZED: 'the old cluster was finalized after the restored point: run ledgerline upgrade finalize, and then this command again',
-      ACCOUNTS_FULL: `give the nodes more memory for accounts, and ${RUN_AGAIN}`,
-    };
-    const hint = hints[code] ?? `add ${shellLine(['--exclude', name])}, or let its service resubmit it. Then run this command again`;
-    return new CommandError(`cannot replay ${name} of offset ${transaction.offset}: ${cause}`, { code, hint });
   }
 
   async #keysAt(offsets: readonly number[], transaction: LoggedTransaction): Promise<Map<number, TransactionKey>> {
@@ -180,7 +138,7 @@ class Pass {
       else {
         await this.#flush();
         await this.#settle();
-        throw this.#stopped(transaction, 'COMPACTED', `no log has the transaction at offset ${offset}, which it reverses`);
+        throw stoppedError(this.#partition.old.partition, transaction, { code: 'COMPACTED', cause: missingText(offset) });
       }
     }
     return keys;
@@ -189,8 +147,8 @@ class Pass {
   /** Cluster format 2 logs only the offset of an original. Up to the fork, the restored log has it too. */
   async #loggedKeyAt(offset: number): Promise<TransactionKey | undefined> {
     const { old, fork, restored } = this.#partition;
-    const entry = await old.entryAt(offset);
-    if (entry !== undefined) return transactionsIn(entry, offset)[0]?.fields.key;
+    const logged = await old.transactionAt(offset);
+    if (logged !== undefined) return logged.fields.key;
     if (offset > fork) return undefined;
     try {
       for await (const [found] of restored.read(offset, offset)) return found?.fields.key;
@@ -204,11 +162,4 @@ class Pass {
 /** Its creation offset is 0, so it fits anywhere. */
 function paddingKey(): TransactionKey {
   return { kind: 'generated', bytes: randomBytes(GENERATED_KEY_BYTES).fill(0, 0, 7) };
-}
-
-function unsupportedError(partition: number): CommandError {
-  return new CommandError(`the leader of partition ${partition} runs a version that cannot replay`, {
-    code: 'VERSION_SKEW',
-    hint: 'upgrade the restored nodes to the version of this command',
-  });
 }

@@ -9,7 +9,7 @@ import { keyOf, keyText } from './keys.ts';
 import type { OldLog } from './old-log.ts';
 import type { Partition } from './partition.ts';
 import { UNSEEN_DEPENDENCE } from './plan.ts';
-import type { Applied } from './replay.ts';
+import type { Applied } from './replay-sender.ts';
 
 /** Bounds each list of a summary. The list of transactions has the rest. */
 const NAMED_MAX = 1_000;

@@ -31,12 +31,16 @@ export interface LoggedTransaction {
 export const UNKNOWN_ID = '';
 const OPEN_TYPE = 'ledgerline.account.open';
 
-/** The transactions of an entry, from the offset `from` on. */
-export function transactionsIn({ type, payload, count, firstOffset, timestamp }: Entry, from: number): LoggedTransaction[] {
+/** The transactions of an entry, at the offsets `from` to `to`. */
+export function transactionsIn(
+  { type, payload, count, firstOffset, timestamp }: Entry,
+  from: number,
+  to = Number.POSITIVE_INFINITY,
+): LoggedTransaction[] {
   if (type !== 'batch' || firstOffset + count <= from) return [];
   const skipped = Math.max(0, from - firstOffset);
   return batchRows(payload, count)
-    .slice(skipped)
+    .slice(skipped, Math.max(0, to + 1 - firstOffset))
     .map((row, at) => {
       const fields = parseTransaction(row.transaction);
       const outcome = row.decodeOutcome();

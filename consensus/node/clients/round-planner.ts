@@ -83,12 +83,12 @@ export class RoundPlanner {
     return lookups[position] === undefined && !this.#isForbidden(submission);
   }
 
-  #addProbes(message: WaitingMessage, { accounts, scope }: Submission, { keys, offsets, probed, mayShare }: PlannedRound): void {
+  #addProbes(message: WaitingMessage, submission: Submission, { keys, offsets, probed, mayShare }: PlannedRound): void {
     message.accountLookup ??= new AccountLookup();
     const { accountLookup } = message;
     const { records } = accountLookup;
     const ids = new Map<string, Uint8Array>();
-    this.#ledger.listRequiredLookups(defined(accounts, 'operations'), accountLookup, { ids, offsets }, { isScoped: scope !== undefined });
+    this.#ledger.listRequiredLookups(defined(submission.accounts, 'operations'), accountLookup, { ids, offsets }, submission);
     for (const [text, id] of ids) {
       if (probed.has(text) || (mayShare && this.#isUsable(records.get(text)))) continue;
       probed.add(text);

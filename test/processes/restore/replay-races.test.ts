@@ -2,6 +2,7 @@
 // of leader.
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
+import { setTimeout as delay } from 'node:timers/promises';
 import { workContextOf } from '../../../cmd/cli/common/context.ts';
 import { reconcile } from '../../../cmd/restore/reconcile/reconcile.ts';
 import { SentWrites } from '../../../cmd/shared/sent-writes.ts';
@@ -11,7 +12,7 @@ import { booksOf, connectTo } from '../../support/reconciliation.ts';
 
 const LONG = { timeout: 300_000 };
 /** A little more than two batches. */
-const PAYMENTS = 4_200;
+const PAYMENTS = 2_500;
 /** The record and the voids take the first two writes of a run. */
 const SECOND_BATCH = 4;
 
@@ -25,6 +26,7 @@ async function lostSite(context: TestContext, nodes = 1) {
   await site.accounts.update({ key: 'limit', id: 'cy', max: 5n });
   const books = await booksOf(site.ledger);
   const { source } = await site.lose();
+  const printed: string[] = [];
   /** Runs the command, and lets `around` act before and after each of its writes, which it numbers from 1. */
   const replayWith = async (around: <T>(number: number, write: () => Promise<T>) => Promise<T>) => {
     const streams = { out: () => {}, err: () => {} };
@@ -35,7 +37,13 @@ async function lostSite(context: TestContext, nodes = 1) {
     writes.send = (nextStep, write) => send(nextStep, () => around(++count, write));
     const connect = () => connectTo(context, site.cluster);
     const request = { sources: [source], options: {}, apply: true, exclude: [], isConfirmed: false, resumeCommand: '' };
-    return (await reconcile(request, { ...work, ledger: site.ledger, timeoutMs: READY_MS, connect, writes }, async () => {})).exit;
+    const { exit, lines } = await reconcile(
+      request,
+      { ...work, ledger: site.ledger, timeoutMs: READY_MS, connect, writes },
+      async () => {},
+    );
+    printed.push(...lines);
+    return exit;
   };
   const replayRacing = (isDue: (number: number) => boolean, act: () => Promise<unknown>) =>
     replayWith(async (number, write) => {
@@ -43,19 +51,19 @@ async function lostSite(context: TestContext, nodes = 1) {
       return write();
     });
   const checkBooks = async () => assert.deepEqual(await booksOf(site.ledger), books);
-  return { site, source, replayWith, replayRacing, checkBooks };
+  return { site, source, printed, replayWith, replayRacing, checkBooks };
 }
 
 test('a run that stops after any write blocks resume, and the next one continues', LONG, async (context) => {
   const { site, source, replayWith, checkBooks } = await lostSite(context);
-  const balances: unknown[] = [];
+  const balances: bigint[] = [];
   for (let step = 0; step < 5; step++) {
     const stopping = replayWith(async (_, write) => write().then(() => Promise.reject(new Error('stopped'))));
     await assert.rejects(stopping, { exit: 7 });
     assert.match((await site.run('resume')).err, /NOT_READY/);
-    balances.push(await site.balanceOf('ann'));
+    balances.push((await site.balanceOf('ann')) ?? 0n);
   }
-  assert.deepEqual(balances, [0n, 0n, 2_047n, 4_095n, 4_200n]);
+  assert.deepEqual([new Set(balances).size, balances[1], balances[4]], [4, 0n, BigInt(PAYMENTS)]);
   assert.deepEqual([(await site.replay(source)).code, (await site.run('resume')).code], [0, 0]);
   await checkBooks();
 });
@@ -78,7 +86,7 @@ test('processes that are killed, and then two at once, replay each transaction o
 
 test('what a service resubmits between two batches is not replayed', LONG, async (context) => {
   const { site, replayRacing, checkBooks } = await lostSite(context);
-  const resubmit = () => Promise.all([site.tip('bob', 7n), site.accounts.transfer(fund('order-3000', 'ann', 1n))]);
+  const resubmit = () => Promise.all([site.tip('bob', 7n), site.accounts.transfer(fund('order-2000', 'ann', 1n))]);
   assert.equal(await replayRacing((number) => number === SECOND_BATCH, resubmit), 0);
   await checkBooks();
 });
@@ -109,7 +117,8 @@ test('a client that keeps writing ends the run, and so does resume', LONG, async
     replayRacing((number) => number === 2, resume),
     { code: 'NOT_PAUSED' },
   );
-  assert.equal(await site.balanceOf('ann'), 2_047n);
+  const balance = (await site.balanceOf('ann')) ?? 0n;
+  assert.ok(balance > 0n && balance < PAYMENTS / 2, 'only the first batch has committed');
 });
 
 test('a run continues after its leader is killed with a batch in flight', LONG, async (context) => {
@@ -124,5 +133,20 @@ test('a run continues after its leader is killed with a batch in flight', LONG, 
     return write();
   });
   assert.equal(exit, 0);
+  await checkBooks();
+});
+
+test('a batch that commits after its timeout counts as replayed, and the next one is smaller', LONG, async (context) => {
+  const { site, printed, replayWith, checkBooks } = await lostSite(context);
+  const counts: number[] = [];
+  const exit = await replayWith(async (number, write) => {
+    const isFirstBatch = number === SECOND_BATCH - 1;
+    if (isFirstBatch) site.cluster.pause('n1');
+    const [result] = await Promise.all([write(), isFirstBatch && delay(1_500).then(() => site.cluster.resume('n1'))]);
+    if (number >= SECOND_BATCH) counts.push(Object(result).answer?.count ?? 0);
+    return result;
+  });
+  assert.ok((counts.find((count) => count > 0) ?? Number.NaN) < 700, `the later calls have committed ${counts}`);
+  assert.deepEqual([exit, printed[1]], [0, `partition 1: this run: 1 voided, ${PAYMENTS + 3} replayed`]);
   await checkBooks();
 });

@@ -10,7 +10,7 @@ import { listOf } from '../../support/account-history.ts';
 import { salvageKilledFixture } from '../../support/fixture-requests.ts';
 import { buy, fund, resultsOf, startSite, sweep } from '../../support/lost-site.ts';
 import { needs } from '../../support/prerequisites.ts';
-import { commandsOf, MAIN, makeLeader, ready, startCluster, temporaryDirectory } from '../../support/processes.ts';
+import { commandsOf, MAIN, makeLeader, ready, startCluster, temporaryDirectory, until } from '../../support/processes.ts';
 import { booksOf, connectTo, reconcile, restorePaused, saveBackup } from '../../support/reconciliation.ts';
 import { LAST_RELEASE, releasedVersion } from '../../support/released.ts';
 
@@ -58,6 +58,36 @@ test('a backup is replayed to its end, and what services add to it is expected',
   const { code, next, partitions } = await site.replay(backup, '--exclude', '1:accepted');
   assert.deepEqual([code, next.step, await site.balanceOf('ann')], [9, 'records', 141n]);
   assert.deepEqual(partitions[0]?.balances?.at(-1), { account: 'ann', difference: '1' });
+});
+
+test('refunds and a late clearing are replayed although only the source has what they refer to', RELEASED, async (context) => {
+  const { main } = await releasedVersion(LAST_RELEASE);
+  const restored = { nodes: 2, program: (id: string) => (id === 'n2' ? main : MAIN) };
+  const site = await startSite(context, { storage: { retention: { bytes: '4MiB' }, snapshotInterval: '256KiB' }, restored });
+  const note = () => site.ledger.submit({ type: 'note', data: Buffer.alloc(300_000) });
+  await until('the log is compacted', async () => {
+    for (let count = 0; count < 4; count++) await note();
+    return ((await site.ledger.status()).partitions[0]?.nodes[0]?.storage?.firstIndex ?? 0) > 1;
+  });
+  for (const key of ['order-1', 'order-2']) await site.accounts.transfer(fund(key, 'shop', 50n));
+  await site.accounts.reverse({ key: 'refund-1', of: 'order-1', amount: 5n });
+  await site.accounts.hold(fund('auth', 'bob', 9n));
+  await site.accounts.release({ key: 'release', hold: 'auth' });
+  for (let count = 0; count < 2; count++) await note().then(() => site.ledger.snapshots().take());
+  await site.save();
+  await site.accounts.reverse({ key: 'refund-2', of: 'order-1', amount: 20n });
+  await site.accounts.reverse({ key: 'refund-3', of: 'order-2' });
+  await site.accounts.reverse({ key: 'reinstate', of: 'refund-1', reinstate: true });
+  await site.accounts.capture({ key: 'clearing', hold: 'auth', amount: 7n, excess: 'forced' });
+  const books = await booksOf(site.ledger);
+  const { source } = await site.lose();
+  await makeLeader(site.cluster, 'n1');
+  await assert.rejects(site.accounts.reverse({ key: 'refund-3', of: 'order-2' }), { code: 'COMPACTED' });
+  assert.equal((await site.replay(source)).code, 0);
+  // A node of the last release has applied them as a follower.
+  await makeLeader(site.cluster, 'n2');
+  assert.equal((await site.accounts.reverse({ key: 'refund-3', of: 'order-2' })).duplicate, true);
+  assert.deepEqual(await booksOf(site.ledger), books);
 });
 
 async function writesOf(ledger: Ledgerline): Promise<unknown[]> {

@@ -36,7 +36,7 @@ function withPayment() {
     const envelope = parseEnvelope(encodeTransaction({ ...FIELDS, key: namedKey(name), accountOperations }), DEFAULT_CLUSTER_LIMITS);
     const absent = { record: undefined, appliedOffset: ledger.appliedOffset };
     const wanted = { ids: new Map<string, Uint8Array>(), offsets: new Set<number>() };
-    ledger.listRequiredLookups(defined(envelope.accounts, 'operations'), lookup, wanted, { isScoped: false });
+    ledger.listRequiredLookups(defined(envelope.accounts, 'operations'), lookup, wanted);
     for (const id of wanted.ids.keys()) lookup.records.set(id, absent);
     const decision = ledger.admit(envelope, absent, NOW, lookup);
     assert.ok(decision.kind === 'decided', decision.kind);

@@ -344,6 +344,7 @@ describe('codec', () => {
     operations: someBytes,
     sharedRefunds: fc.array(uint32, { maxLength: 3 }),
     timestamp: uint,
+    earlier: fc.array(record({ offset: uint, mutations: someBytes, outcome: someBytes }), { maxLength: 2 }),
   });
   roundTrip(
     'ReplayRequest',

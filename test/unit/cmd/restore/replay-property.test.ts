@@ -8,6 +8,7 @@ import { LINKS, type Outcome } from '#model/outcome.js';
 import { storedOutcome } from '#model/outcome-reader.js';
 import { TransferRow } from '#model/transfer-row.js';
 import { encodeTags, type WireKey } from '#protocol';
+import { earlierOf } from '../../../../cmd/restore/reconcile/replay-items.ts';
 import { type Change, isUnpaid, type LoggedTransaction, UNKNOWN_ID } from '../../../../cmd/restore/source/logged-changes.ts';
 import { Random } from '../../../../cmd/shared/random.ts';
 import type { AccountQuery } from '../../../../consensus/ports/account-reads.ts';
@@ -20,6 +21,7 @@ import { runsOf } from '../../../support/property-runs.ts';
 import { type CalledWrite, RESUME_KEY, ReplaySite } from '../../../support/replay-site.ts';
 
 const MESSAGES = 120;
+const DAY_MS = 86_400_000;
 const LATER_REFUNDS = 40;
 const FIRST_SEED = Number(process.env.PROPERTY_SEED ?? 1) * 1_000_000;
 
@@ -51,16 +53,19 @@ interface History {
   readonly answered: { readonly write: CalledWrite; readonly result: SubmitResult }[];
 }
 
-async function runHistory(source: ReplaySite, random: Random): Promise<History> {
+/** From the message `aheadFrom` on, the clock of the source is a day ahead. */
+async function runHistory(source: ReplaySite, random: Random, { aheadFrom = MESSAGES } = {}): Promise<History> {
   const history: History = { writes: new DescribedWrites(random, source.format), answered: [] };
   for (let message = 0, observed = 0; message < MESSAGES; message++) {
+    if (message === aheadFrom) await source.restartAhead(DAY_MS);
     const added = source.log(observed);
     observed += added.length;
     history.writes.observe(added, source.now);
     const writes = Array.from({ length: random.integer(1, 5) }, () => ({
       ...history.writes.next(),
       caller: random.chance(0.5) ? 'shop' : undefined,
-    }));
+      // No cluster closes a period that has not ended.
+    })).filter(({ accountOperations = [] }) => message < aheadFrom || accountOperations.every(({ kind }) => kind !== 'closePeriod'));
     const results = await source.submit(writes);
     history.answered.push(...writes.map((write, at) => ({ write, result: results[at] ?? assert.fail() })));
   }
@@ -232,5 +237,74 @@ for (const [source, restored, runs] of [
       [],
       'these were never replayed',
     );
+  });
+}
+
+const HARDSHIPS = ['a compacted log', 'a slow disk', 'a clock that was ahead', 'a second restore after every batch'] as const;
+
+/** Returns how often the hardship has affected the replay. */
+async function checkHardship(seed: number, hardship: (typeof HARDSHIPS)[number]): Promise<number> {
+  const random = new Random(seed);
+  await using source = await ReplaySite.started(5);
+  const wasAhead = hardship === 'a clock that was ahead';
+  const history = await runHistory(source, random, wasAhead ? { aheadFrom: MESSAGES / 2 } : {});
+  const log = source.log();
+  const ends = source.leader.log.entries.flatMap(({ firstOffset, count }) => (count > 0 ? firstOffset + count - 1 : []));
+  const fork = random.pick(ends.slice(Math.floor(ends.length / 4), ends.length / 3));
+  const isCompacted = hardship === 'a compacted log';
+  const storage = isCompacted ? { retention: { keep: 'snapshot' } as const } : {};
+  let site = await source.restored({ fork, aheadMs: wasAhead ? -DAY_MS : 0, storage });
+  let affected = 0;
+  try {
+    if (isCompacted) await site.compact();
+    const shift = site.lastOffset - fork;
+    const items = source.itemsAfter(fork, (one) => changesOf(one, history));
+    for (let done = 0; done < items.length; ) {
+      const batch = items.slice(done, done + random.pick([10, 40]));
+      // The command sends a batch again if its response is late.
+      const attempts = Array.from({ length: hardship === 'a slow disk' ? 2 : 1 }, () => site.sendReplay(batch));
+      const [answer = assert.fail(), resent] = await site.cluster.resolved(Promise.all(attempts));
+      if (resent?.kind === 'refused' && resent.code === 'SEEN_AHEAD') affected++;
+      if (answer.kind === 'refused' && answer.code === 'COMPACTED' && answer.offset !== undefined) {
+        const [item = assert.fail()] = batch;
+        assert.ok(answer.offset <= fork && item.earlier.every(({ offset }) => offset !== answer.offset));
+        items[done] = { ...item, earlier: [...item.earlier, earlierOf(log[answer.offset - 1] ?? assert.fail())] };
+        affected++;
+      } else if (answer.kind === 'refused' && resent?.kind !== 'replayed') assert.fail(inspect(answer));
+      done = site.lastOffset - fork - shift;
+      if (hardship !== 'a second restore after every batch') continue;
+      await using replaced = site;
+      site = await replaced.restored({ fork: replaced.lastOffset, aheadMs: 0 });
+      affected++;
+    }
+    const [old, now] = [new View(source, { fork, shift: 0, isAnnotated: true }), new View(site, { fork, shift, isAnnotated: true })];
+    const queries = [{ kind: 'get', ids: history.writes.accounts }] as const;
+    const accountsOf = async (view: View) => (await view.read(queries)).map((answer) => ({ ...Object(answer), offset: undefined }));
+    assert.deepEqual(await accountsOf(now), await accountsOf(old));
+    const copies = site.log(fork + shift);
+    for (const [at, original] of log.slice(fork).entries()) {
+      const copy = copies[at] ?? assert.fail();
+      if (isUnpaid(original)) continue;
+      assert.deepEqual(now.mutations(copy), old.mutations(original));
+      const [date, newDate] = [original, copy].map(({ outcome, timestamp }) => outcome.effectiveAt ?? timestamp) as [number, number];
+      if (original.kind !== 'payment' || newDate === date) continue;
+      assert.deepEqual([date > copy.timestamp + 60_000, newDate], [true, copy.timestamp]);
+      affected++;
+    }
+  } finally {
+    await site[Symbol.asyncDispose]();
+  }
+  return affected;
+}
+
+for (const hardship of HARDSHIPS) {
+  test(`a replay restores every transaction despite ${hardship}`, async () => {
+    let affected = 0;
+    for (let seed = FIRST_SEED; seed < FIRST_SEED + runsOf(12, { quick: 2 }); seed++) {
+      affected += await checkHardship(seed, hardship).catch((cause: unknown) => {
+        throw new Error(`seed ${seed} fails: ${cause}`, { cause });
+      });
+    }
+    assert.notEqual(affected, 0);
   });
 }

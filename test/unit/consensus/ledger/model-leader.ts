@@ -131,7 +131,7 @@ export class ModelLeader {
     const lookup = new AccountLookup();
     for (let round = 0; round < ROUNDS_MAX; round++) {
       const wanted: RequiredLookups = { ids: new Map(), offsets: new Set() };
-      ledger.listRequiredLookups(defined(envelope.accounts, 'operations'), lookup, wanted, { isScoped: scope !== undefined });
+      ledger.listRequiredLookups(defined(envelope.accounts, 'operations'), lookup, wanted, { scope });
       for (const [text, id] of wanted.ids) lookup.records.set(text, lookUp(id));
       for (const offset of wanted.offsets) lookup.mutations.set(offset, mutationsOf(defined(this.#effects.get(offset), 'logged effects')));
       duringLookup?.(round, wanted);

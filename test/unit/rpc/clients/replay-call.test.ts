@@ -17,7 +17,7 @@ import {
   type WireAccountOperation,
   WireReader,
 } from '#protocol';
-import { voidItem } from '../../../../cmd/restore/reconcile/replay-items.ts';
+import { earlierOf, voidItem } from '../../../../cmd/restore/reconcile/replay-items.ts';
 import { Random } from '../../../../cmd/shared/random.ts';
 import { DEFAULT_CLUSTER_LIMITS } from '../../../../consensus/vocabulary/limits.ts';
 import type { SubmitResult } from '../../../../consensus/vocabulary/types.ts';
@@ -29,7 +29,7 @@ import type { ClientAction, RpcEvent } from '../../../../rpc/events.ts';
 import { accessBy } from '../../../../rpc/tls/access.ts';
 import { tlsServerCredentials } from '../../../../rpc/tls/server-credentials.ts';
 import { Authority } from '../../../support/certificates.ts';
-import { DescribedWrites, generatedKey, named, type Write, writeOf } from '../../../support/described-writes.ts';
+import { BANK, DescribedWrites, generatedKey, named, type Write, writeOf } from '../../../support/described-writes.ts';
 import { Cleanups } from '../../../support/processes.ts';
 import { runsOf } from '../../../support/property-runs.ts';
 import { RESUME_KEY, ReplaySite, type RestoreOptions, replayRequest } from '../../../support/replay-site.ts';
@@ -91,7 +91,10 @@ test('only an admin replays, and every call is audited', async (context) => {
     const tls = await authority.issue(`/O=ledgerline-${role}/CN=${role}`);
     await using ledger = await Ledgerline.connect(`ledgerline://127.0.0.1:${server.port}`, { tls, onlyGivenAddresses: true, onBehalfOf });
     let isPending = true;
-    const answer = replayBatch(ledger, { partition: 1, firstOffset: 2, items, signal: context.signal }).catch(({ code }) => code);
+    const answer = replayBatch(ledger, { partition: 1, firstOffset: 2, items, signal: context.signal }).then(
+      (result) => result.answer,
+      ({ code }) => code,
+    );
     void answer.finally(() => {
       isPending = false;
     });
@@ -150,11 +153,9 @@ test('a batch commits only at its offset', async (context) => {
 });
 
 test('a foreign write between two items ends the batch', async (context) => {
-  const { site, items, first } = await afterLosing(context, PAYMENTS);
+  const { site, items } = await afterLosing(context, PAYMENTS);
   // These items exceed the budget of one iteration, so another stream gets a turn.
-  const data = new Uint8Array(DEFAULT_CLUSTER_LIMITS.transactionBytesMax - 1_000);
-  const large = (key: string) => ({ ...first, transaction: encodeTransaction(writeOf(named(key), [], { data })) });
-  const leading = [...'12345678'].map(large);
+  const leading = Array.from({ length: 300 }, (_, at) => voidItem(named(`${at}`)));
   const replaying = site.sendReplay([...leading, ...items.slice(1)]);
   const foreign = site.send([writeOf(named('foreign'), [], { type: 'note' })]);
   const [answer] = await site.cluster.resolved(Promise.all([replaying, foreign]));
@@ -262,6 +263,55 @@ test('a payment keeps its value date, which defaults to its old timestamp', asyn
   );
 });
 
+test('a value date that is still in the future gives way to the new timestamp', async (context) => {
+  const { site, items } = await afterLosing(context, PAYMENTS);
+  const [near, far] = [site.now + 50_000, site.now + 70_000];
+  const [first = assert.fail(), second = assert.fail(), third = assert.fail()] = items;
+  const dated = [{ ...first, timestamp: near }, { ...second, timestamp: far }, withOutcome(third, () => ({ effectiveAt: far }))];
+  assert.equal(brief(await site.replay(dated)), 3);
+  assert.deepEqual(
+    site.log(1).map(({ outcome }) => outcome.effectiveAt),
+    [near, undefined, undefined],
+  );
+});
+
+test('a large batch is admitted in many steps', async (context) => {
+  await using source = await ReplaySite.started(5);
+  await source.commit(...Array.from({ length: 1_000 }, (_, at) => write(`order-${at}`, leg(1n, 'b', BANK))));
+  const site = await source.restored({ fork: 1 });
+  context.after(() => site[Symbol.asyncDispose]());
+  assert.equal(brief(await site.replay(source.itemsAfter(1))), 1_000);
+  assert.ok(site.leader.log.entries.every(({ count }) => count <= 200));
+});
+
+test('a compacted original is named, and only one that yields the logged effects is used', async () => {
+  await using source = await ReplaySite.started(5);
+  const refund = (key: string) => write(key, { kind: 'reverse', of: named('order'), amount: 3n });
+  for (const one of [write('order', leg(10n), leg(3n, 'c', 'b')), refund('r1'), write('other', leg(1n, 'c')), refund('r2')])
+    await source.commit(one);
+  await using site = await source.restored({ fork: 4, storage: { retention: { keep: 'snapshot' } } });
+  await site.compact();
+  const [item = assert.fail()] = source.itemsAfter(4);
+  const [order = assert.fail(), step = assert.fail(), other = assert.fail()] = source.log(1).map(earlierOf);
+  const answerTo = async (...earlier: ReplayItem['earlier']) => {
+    const answer = await site.replay([{ ...item, earlier }]);
+    return answer.kind === 'refused' && answer.code === 'COMPACTED' ? `needs ${answer.offset}` : brief(answer);
+  };
+  assert.deepEqual([await answerTo(), await answerTo(step)], ['needs 3', 'needs 2']);
+  assert.notEqual(await answerTo(step, { ...other, offset: 2 }), 1);
+  assert.notEqual(await answerTo({ ...other, offset: 3 }, order), 1);
+  assert.equal(await answerTo(step, { ...order, mutations: order.mutations.subarray(0, -1) }), 'INVALID');
+  const random = new Random(1);
+  for (let run = 0; run < runsOf(300, { quick: 100 }); run++) {
+    // No account or amount of the original may stop the node. The empty outcome keeps the item from committing.
+    const mutations = Uint8Array.from(order.mutations);
+    mutations[random.integer(0, mutations.length - 1)] = random.integer(0, 255);
+    await site.replay([withOutcome({ ...item, earlier: [step, { ...order, mutations }] }, () => ({ legs: [] }))]);
+  }
+  assert.equal(await answerTo(step, order), 1);
+  assert.deepEqual(site.log().at(-1)?.outcome.legs, source.log().at(-1)?.outcome.legs);
+});
+
 test('refunds after a replayed one are rounded as in the source', async (context) => {
   const refund = (key: string) => write(key, { kind: 'reverse', of: named('order'), amount: 1n });
   const history = [write('order', leg(10n), leg(3n, 'c', 'b')), ...['r1', 'r2', 'r3', 'r4'].map(refund)];
@@ -302,7 +352,6 @@ test('a malformed item is INVALID, and ends its batch', async (context) => {
     'a caller that is not UTF-8': withOutcome(first, () => ({ caller: '\xff' })),
     'an account that is not UTF-8': withOutcome(first, () => ({ accounts: [{ id: '\xff', balance: 0n, createdWithAsset: '' }] })),
     'unsorted tags': withOutcome(first, () => ({ tags: ['b', 'a'].map((name) => encodeTags([{ name, value: '1' }])).join('') })),
-    'a future timestamp': { ...first, timestamp: Number.MAX_SAFE_INTEGER },
     'a leg to its own payer': { ...first, operations: encodeAccountOperations([leg(1n, 'a')]) },
   };
   const answers: Record<string, unknown> = {};
