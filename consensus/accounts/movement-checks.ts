@@ -5,10 +5,15 @@ import type { AccountState } from './draft.ts';
 import type { Grant } from './grant.ts';
 import { declined } from './rule-context.ts';
 
+/** What the checks read of an account. */
+export type MovedAccount = Pick<AccountState, 'id' | 'debits' | 'credits' | 'heldDebits' | 'heldCredits'> & {
+  readonly settings: Pick<AccountState['settings'], 'asset' | 'status' | 'min' | 'max'>;
+};
+
 /** The checks of a leg or a new hold, in the documented order. With a `grant`, `force` may not skip the `max`. */
 export function checkMovement(
-  from: AccountState,
-  to: AccountState,
+  from: MovedAccount,
+  to: MovedAccount,
   amount: bigint,
   { force, grant }: { readonly force?: boolean | undefined; readonly grant?: Grant | undefined } = {},
 ): Decline | undefined {
@@ -25,23 +30,23 @@ export function checkMovement(
   return undefined;
 }
 
-export function checkNotClosed(from: AccountState, to: AccountState): Decline | undefined {
+export function checkNotClosed(from: MovedAccount, to: MovedAccount): Decline | undefined {
   if (from.settings.status === 'closed') return declined('ACCOUNT_CLOSED', from.id);
   return to.settings.status === 'closed' ? declined('ACCOUNT_CLOSED', to.id) : undefined;
 }
 
-export function largestAllowed(from: AccountState, to: AccountState, amount: bigint): bigint {
+export function largestAllowed(from: MovedAccount, to: MovedAccount, amount: bigint): bigint {
   return receivable(to, spendable(from, amount));
 }
 
 /** How much of `amount` the lower limit and `keep` allow. Held debits count, and held credits do not. */
-export function spendable({ settings, credits, debits, heldDebits }: AccountState, amount: bigint, keep?: bigint): bigint {
+export function spendable({ settings, credits, debits, heldDebits }: MovedAccount, amount: bigint, keep?: bigint): bigint {
   const min = keep !== undefined && (settings.min === null || keep > settings.min) ? keep : settings.min;
   return min === null ? amount : clamp(credits - debits - heldDebits - min, amount);
 }
 
 /** How much of `amount` the upper limit allows. Held credits count, and held debits do not. */
-export function receivable({ settings: { max }, credits, debits, heldCredits }: AccountState, amount: bigint): bigint {
+export function receivable({ settings: { max }, credits, debits, heldCredits }: MovedAccount, amount: bigint): bigint {
   return max === null ? amount : clamp(max - (credits - debits) - heldCredits, amount);
 }
 

@@ -21,6 +21,7 @@ export interface Report {
     readonly action?: string;
     readonly difference?: string;
     readonly dependsOn?: string;
+    readonly wouldDecline?: string;
     readonly warning?: string;
   }[];
   readonly partitions: readonly {

@@ -42,7 +42,7 @@ async function voidKeys(plan: Plan, admin: Ledgerline, client: ReconcileContext)
 
 async function* keysToVoid({ partition, lastVoid }: Plan, client: ReconcileContext): AsyncGenerator<Uint8Array[], void, undefined> {
   const keys: Uint8Array[] = [];
-  for await (const findings of new Comparison(partition).findings(client, 'voiding keys')) {
+  for await (const findings of new Comparison(partition, { isWriting: true }).findings(client, 'voiding keys')) {
     for (const { transaction, verdict } of findings) {
       if (verdict.action === 'void' && !verdict.isInOrder) keys.push(transaction.fields.key.bytes);
       const isLast = transaction.offset === lastVoid;

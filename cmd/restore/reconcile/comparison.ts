@@ -1,12 +1,13 @@
 // One pass over a partition of the source: the result of each transaction after the fork, and the action that a missing
 // one needs. It writes nothing to the cluster. docs/internals/restores.md has the reasons for its rules.
-import type { ByteString } from '#model/bytes.js';
+import { type ByteString, textOf } from '#model/bytes.js';
 import { defined } from '../../../consensus/vocabulary/assert.ts';
 import { postedOf } from '../../../consensus/vocabulary/posted.ts';
 import { isUnpaid, type LoggedTransaction } from '../source/logged-changes.ts';
 import type { ReconcileContext } from './context.ts';
 import { Dependents } from './dependents.ts';
 import { type Finding, RESUBMIT, SAME, type Verdict } from './finding.ts';
+import { Forecast } from './forecast.ts';
 import { hasSubstituteKey, isResume, keyText } from './keys.ts';
 import { differenceOf, type Match, Matching } from './matching.ts';
 import type { OffsetSet } from './offset-set.ts';
@@ -29,8 +30,10 @@ export class Comparison {
   readonly #warnings: Warnings;
   /** The holds that excluded transactions had placed. */
   readonly #excludedHolds = new Set<ByteString>();
+  readonly #forecast: Forecast | undefined;
 
-  constructor(partition: Partition) {
+  /** A pass that writes changes the accounts, so it cannot predict declines. It ends before the first one. */
+  constructor(partition: Partition, { isWriting = false } = {}) {
     // It separates the state of this pass in the scratch map.
     const pass = partition.scratch.increment('passes');
     this.#partition = partition;
@@ -39,6 +42,8 @@ export class Comparison {
     this.#dependents = new Dependents(partition);
     this.#warnings = new Warnings(partition, this.#dependents);
     this.matched = this.#matching.matched;
+    const mayDecline = partition.restored.isPaused && partition.excluded.size + partition.blockedSteps.size > 0;
+    this.#forecast = mayDecline && !isWriting ? new Forecast(partition) : undefined;
   }
 
   /** Yields the findings in log order, an entry at a time. Call it once. `label` names the pass in its progress. */
@@ -49,6 +54,7 @@ export class Comparison {
     await this.#matching.prepare(client);
     for await (const transactions of old.transactions(fork + 1)) {
       signal.throwIfAborted();
+      await this.#forecast?.load(transactions, client);
       yield transactions.filter((transaction) => !isResume(transaction)).map((transaction) => this.#findingOf(transaction));
       onCompared(transactions.length);
       await scratch.spill();
@@ -76,17 +82,20 @@ export class Comparison {
     // A change that changed nothing is the same without a match, but its retry must find its key.
     const isAbsent = verdict.result === 'missing' || (verdict.result === 'same' && verdict.newOffset === undefined);
     const dependsOn = isPaid && isAbsent ? this.#dependents.causeOf(transaction) : undefined;
+    const isDue = isPaid && isAbsent && !isExcluded;
+    const changes = isDue && dependsOn === undefined ? this.#changes.changesToRepeat(transaction) : undefined;
+    const decline = isDue && dependsOn === undefined ? this.#forecast?.add(transaction, changes) : undefined;
     const isLostByExclusion = isExcluded && (match === undefined ? isPaid : differenceOf(transaction, match) !== undefined);
-    if (isLostByExclusion || verdict.result === 'differs') this.#dependents.addLost(transaction);
+    if (isLostByExclusion || verdict.result === 'differs' || decline !== undefined) this.#dependents.addLost(transaction);
     else if (dependsOn !== undefined) this.#dependents.addLost(transaction, dependsOn);
     else this.#dependents.addKept(transaction);
     if (!restored.isPaused || verdict.result === 'differs') return verdict;
+    if (decline !== undefined) return { ...RESUBMIT, wouldDecline: `${decline.reason}, account '${textOf(decline.account)}'` };
     const isHarmless =
       verdict.action === 'void' || (verdict.result === 'missing' && (transaction.kind === 'change' || isExpiry(transaction)));
     if (transaction.offset > old.provenOffset && !isHarmless) return verdict;
-    if (isPaid && isAbsent && !isExcluded) {
+    if (isDue) {
       if (dependsOn !== undefined) return { ...RESUBMIT, dependsOn };
-      const changes = this.#changes.changesToRepeat(transaction);
       return changes === undefined ? RESUBMIT : { result: 'missing', action: 'replay', changes };
     }
     // No client has the key of an expiry.

@@ -25,6 +25,7 @@ export function findingJson({ partition, provenOffset }: OldLog, { transaction, 
     newOffset: verdict.newOffset,
     difference: verdict.result === 'differs' ? verdict.difference : undefined,
     dependsOn: verdict.action === 'resubmit' ? verdict.dependsOn : undefined,
+    wouldDecline: verdict.action === 'resubmit' ? verdict.wouldDecline : undefined,
     unproven: offset > provenOffset || undefined,
     warning,
   };

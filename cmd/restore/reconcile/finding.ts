@@ -9,8 +9,8 @@ export type Verdict =
       readonly newOffset?: undefined;
     } /** A generated key can be voided only in log order, above its creation offset. */ & (
       | { readonly action: 'void'; readonly isInOrder?: true }
-      /** `dependsOn` names the excluded or different transaction that keeps it from being replayed. */
-      | { readonly action: 'resubmit'; readonly dependsOn?: string }
+      /** It may rest on the lost transaction `dependsOn`, or the account rules may refuse it with `wouldDecline`. */
+      | { readonly action: 'resubmit'; readonly dependsOn?: string; readonly wouldDecline?: string }
       | { readonly action: 'replay'; readonly changes: readonly Change[] }
     ));
 
@@ -26,6 +26,13 @@ export interface Finding {
 
 export const RESUBMIT = { result: 'missing', action: 'resubmit' } as const;
 export const SAME = { result: 'same' } as const;
+
+/** Why the operator must exclude the transaction, unless its service decides it again. */
+export function blockerOf(verdict: Verdict): string | undefined {
+  if (verdict.action !== 'resubmit') return undefined;
+  if (verdict.wouldDecline !== undefined) return `would be declined (${verdict.wouldDecline})`;
+  return verdict.dependsOn && `depends on ${verdict.dependsOn}, which is excluded, differs or would be declined`;
+}
 
 /** Whether `--apply` must not go past this finding. A later revocation or close could block its correction. */
 export function isObstacle({ verdict }: Finding): boolean {

@@ -79,12 +79,12 @@ function repairStepOf(summaries: readonly Summary[], { cluster, hasTarget }: Sou
       text: `${name} differs: ${firstOpen.verdict.difference}. Correct that under a new key if it is wrong, and add ${shellLine(['--exclude', name])} to every further run${replacement}`,
     };
   }
-  for (const { firstOpen, partition } of summaries) {
-    if (firstOpen?.verdict.action !== 'resubmit' || firstOpen.verdict.dependsOn === undefined) continue;
-    const name = `${partition.old.partition}:${keyText(firstOpen.transaction)}`;
+  const blocked = summaries.flatMap((summary) => summary.blocked);
+  if (blocked.length > 0) {
+    const flags = shellLine(blocked.flatMap((name) => ['--exclude', name]));
     return {
       step: 'exclude',
-      text: `${name} depends on ${firstOpen.verdict.dependsOn}, which is excluded or differs. Add ${shellLine(['--exclude', name])}, or let its service resubmit it, and do the same for the other dependents`,
+      text: `the warnings name what cannot be replayed. Let its services resubmit it, or run this command with --apply, and add ${flags}`,
     };
   }
   const isUnchecked = hasTarget && summaries.every(({ partition }) => partition.excluded.size === 0);

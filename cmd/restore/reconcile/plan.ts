@@ -4,7 +4,7 @@ import { usageError } from '../../shared/exit.ts';
 import { additionsOf, BalanceDifferences } from './additions.ts';
 import { Comparison } from './comparison.ts';
 import type { ReconcileContext } from './context.ts';
-import { isObstacle } from './finding.ts';
+import { blockerOf, isObstacle } from './finding.ts';
 import { transactionText } from './finding-text.ts';
 import { keyText, NO_EXCLUSIONS } from './keys.ts';
 import type { Partition } from './partition.ts';
@@ -132,8 +132,8 @@ async function printPlan(plan: Plan, client: ReconcileContext): Promise<void> {
       const text = (): string => transactionText(partition.old.partition, transaction);
       const newer = overwrites === undefined ? '' : `; the restored ledger has a newer change of ${overwrites}`;
       const isDue = transaction.offset <= lastReplay || (verdict.action === 'void' && !verdict.isInOrder);
-      if (verdict.action === 'resubmit' && verdict.dependsOn !== undefined)
-        client.note(`plan: leave ${text()}; it depends on ${verdict.dependsOn}`);
+      const blocker = blockerOf(verdict);
+      if (blocker !== undefined) client.note(`plan: leave ${text()}; it ${blocker}`);
       else if (isDue && (verdict.action !== 'replay' || newer !== '' || replays++ < PRINTED_REPLAYS_MAX))
         client.note(
           `plan: ${verdict.action} ${text()}${newer}${verdict.action === 'void' && verdict.isInOrder && warning ? `; ${warning}` : ''}`,

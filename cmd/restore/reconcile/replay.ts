@@ -89,7 +89,7 @@ class Pass {
   }
 
   async #addAll({ lastReplay, isOverwriting }: Plan): Promise<void> {
-    for await (const findings of new Comparison(this.#partition).findings(this.#client, 'replaying')) {
+    for await (const findings of new Comparison(this.#partition, { isWriting: true }).findings(this.#client, 'replaying')) {
       for (const finding of findings) {
         const { transaction, verdict, overwrites } = finding;
         // Services may have written since the plan was confirmed. That can shorten it, but never extends it.

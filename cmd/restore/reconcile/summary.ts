@@ -4,7 +4,7 @@ import { changeText, isRestriction } from '../source/logged-changes.ts';
 import { type Additions, additionsOf, BalanceDifferences } from './additions.ts';
 import { Comparison } from './comparison.ts';
 import type { ReconcileContext } from './context.ts';
-import type { Finding } from './finding.ts';
+import { blockerOf, type Finding } from './finding.ts';
 import { keyOf, keyText } from './keys.ts';
 import type { OldLog } from './old-log.ts';
 import type { Partition } from './partition.ts';
@@ -28,6 +28,8 @@ export class Summary {
   readonly counts = { same: 0, missing: 0, differs: 0, excluded: 0 };
   /** The first finding that is missing or differs. */
   firstOpen: Finding | undefined;
+  /** The `PARTITION:KEY` of the transactions that have a `blockerOf`. */
+  readonly blocked: string[] = [];
   /** `--apply` would void a key, whatever precedes it. */
   hasVoids = false;
   /** The last source offset before the first finding that needs `--apply` or `--exclude`. */
@@ -89,6 +91,8 @@ export class Summary {
     if (warning !== undefined && this.#warnings.length < NAMED_MAX) this.#warnings.push(`${keyText(transaction)}: ${warning}`);
     if (verdict.result === 'same' || verdict.result === 'excluded') return;
     this.firstOpen ??= finding;
+    if (blockerOf(verdict) !== undefined && this.blocked.length < NAMED_MAX)
+      this.blocked.push(`${this.partition.old.partition}:${keyText(transaction)}`);
     this.hasVoids ||= verdict.action === 'void' && !verdict.isInOrder;
     if (verdict.action !== 'resubmit') this.resubmitThrough = Math.min(this.resubmitThrough, offset - 1);
     for (const change of isExcluded ? [] : transaction.changes) {

@@ -1,7 +1,7 @@
 // What the operator must know about a transaction, although its result needs no action or does not explain it.
 import { isOrdered, isUnpaid, type LoggedTransaction } from '../source/logged-changes.ts';
 import type { Dependents } from './dependents.ts';
-import type { Finding } from './finding.ts';
+import { blockerOf, type Finding } from './finding.ts';
 import type { Match } from './matching.ts';
 import type { Partition } from './partition.ts';
 
@@ -38,12 +38,14 @@ export class Warnings {
         return `it has committed at offset ${match.offset}, which --exclude does not undo${replacement}`;
       return SAGA_TYPE.test(fields.type) ? 'it is one step of a payment between partitions: exclude its other steps too' : undefined;
     }
-    if (verdict.action === 'resubmit' && verdict.dependsOn !== undefined)
-      return `it depends on ${verdict.dependsOn}, which is excluded or differs, and is not replayed`;
+    const blocker = blockerOf(verdict);
+    if (blocker !== undefined) return `it ${blocker}, and is not replayed`;
     const lostDebit = verdict.result === 'same' ? this.#dependents.lostDebitOf(transaction) : undefined;
     if (lostDebit !== undefined) return `it has committed, although its debit is lost with ${lostDebit}: correct that under a new key`;
     if (match?.isPaired && !this.#partition.isParent)
       return `the equal transaction at new offset ${match.offset} counts as its resubmission. If that is another one of a later cluster, repeat this one under a new key`;
+    if (verdict.result === 'same' && match !== undefined && match.date < (outcome.effectiveAt ?? 0))
+      return 'its value date was in the future, so its new timestamp has replaced it';
     if (outcome.closedBefore !== undefined && outcome.closedBefore > this.#redatedFrom)
       return 'the closed period has other totals, because resubmitted payments without a value date fall after it';
     if (verdict.result === 'same' && match?.isSubstitute && fields.key.kind === 'named' && changes.some(isOrdered))

@@ -160,7 +160,7 @@ test('after a recovery target, the plan needs confirmation, and an excluded mist
     assert.equal((await site.run(...args, '--yes', '--exclude', wrong)).code, 2, wrong);
   assert.equal(await site.ledger.committedOffset(), 1);
 
-  assert.match((await answering('y')).err, /WOULD_DECLINE: cannot replay 1:dependent.*add --exclude 1:dependent/s);
+  assert.match((await answering('y')).out, /dependent: it would be declined \(UNKNOWN_ACCOUNT.*add --exclude 1:dependent/s);
   const report = await reconcile(site.cluster, ...args.slice(1), '--exclude', '1:dependent', '--yes');
   assert.deepEqual([report.code, resultsOf(report).filter((line) => !line.endsWith('excluded'))], [0, ['note same', 'close same']]);
   const { min, status, metadata } = (await site.accounts.get('ann')) ?? assert.fail();

@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Decision, Ledgerline, Posting } from '@ledgerline/client';
+import { Random } from '../../../cmd/shared/random.ts';
 import { generatedKey } from '../../support/generated-key.ts';
 import { buy, excluding, expiryOf, fund, resultsOf, startSite } from '../../support/lost-site.ts';
 import { connectTo, type Report, reconcile } from '../../support/reconciliation.ts';
@@ -10,6 +11,9 @@ import { connectTo, type Report, reconcile } from '../../support/reconciliation.
 const LONG = { timeout: 300_000 };
 const dependentsOf = ({ transactions }: Report) =>
   transactions.flatMap(({ key, dependsOn }) => (dependsOn === undefined ? [] : `${key} ${dependsOn}`));
+const declinesOf = ({ transactions }: Report) =>
+  transactions.flatMap(({ key, wouldDecline }) => (wouldDecline ? `${key} ${wouldDecline}` : []));
+const advisedBy = ({ next }: Report) => next.text.slice(next.text.indexOf('--exclude')).split(' ');
 
 test('the replay stops at each dependent of an exclusion, and one plan lists them all', LONG, async (context) => {
   const site = await startSite(context, { isTls: true });
@@ -75,15 +79,81 @@ test('an update is narrowed, and a replay that would be declined keeps its key a
   await site.accounts.transfer(buy('overdraws', 'ann', 50n));
   await site.accounts.transfer(fund('later', 'ann', 80n));
   const args = [(await site.lose()).source, '--exclude', '1:bad-limit'];
-  const { code, err } = await site.run('reconcile', ...args, '--apply');
-  assert.match(err, /WOULD_DECLINE: cannot replay 1:overdraws of offset 4: .*add --exclude 1:overdraws/s);
-  assert.deepEqual(
-    [code, ...resultsOf(await reconcile(site.cluster, ...args)).slice(1)],
-    [1, 'note same', 'overdraws replay', 'later replay'],
-  );
+  const stopped = await site.replay(...args);
+  assert.deepEqual([stopped.code, ...resultsOf(stopped).slice(1)], [1, 'note same', 'overdraws resubmit', 'later replay']);
+  assert.deepEqual(declinesOf(stopped), ["overdraws INSUFFICIENT_FUNDS, account 'ann'"]);
   assert.equal((await site.replay(...args, '--exclude', '1:overdraws')).code, 0);
   const { min, metadata, balance } = (await site.accounts.get('ann')) ?? assert.fail();
   assert.deepEqual([min, metadata, balance, (await note()).duplicate], [0n, { vip: true }, 80n, true]);
+});
+
+test('a mistake and three payments that spent it take two runs', LONG, async (context) => {
+  const site = await startSite(context);
+  await site.accounts.transfer(fund('deposit', 'bob', 1_000n));
+  await site.accounts.transfer(fund('mistake', 'bob', 990_000n));
+  await site.accounts.transfer(buy('covered', 'bob', 700n));
+  await site.accounts.transfer(buy('spent-1', 'bob', 700n));
+  await site.accounts.transfer({ key: 'spent-2', from: 'bob', to: 'cy', amount: 5_000n });
+  await site.accounts.transfer(buy('small', 'bob', 300n));
+  await site.accounts.transfer(buy('spent-3', 'cy', 4_000n));
+  await site.accounts.transfer(fund('later', 'ann', 25n));
+  await site.save();
+  const args = [(await site.lose('2')).source, '--exclude', '1:mistake'];
+  const plan = (await site.run('reconcile', ...args, '--apply')).err;
+  assert.deepEqual(plan.match(/^plan: (?:replay|leave) \S+/gm), [
+    'plan: replay 1:covered',
+    ...[1, 2, 3].map((n) => `plan: leave 1:spent-${n}`),
+  ]);
+
+  const first = await site.replay(...args, '--yes');
+  assert.deepEqual([first.code, advisedBy(first)], [1, excluding('1:spent-1', '1:spent-2', '1:spent-3')]);
+  const second = await site.replay(...args, '--yes', ...advisedBy(first));
+  assert.deepEqual([second.code, ...(await Promise.all(['ann', 'bob', 'cy', 'shop'].map(site.balanceOf)))], [0, 25n, 0n, 0n, 1_000n]);
+});
+
+test('in a random history, the leader declines exactly what the first run has listed', LONG, async (context) => {
+  const random = new Random(Number(process.env.PROPERTY_SEED ?? 1));
+  const site = await startSite(context);
+  const requests = new Map<string, () => Promise<unknown>>();
+  const [holds, payments] = [['none'], ['none']];
+  for (let step = 0; step < 150; step++) {
+    if (step === 20) {
+      await site.save();
+      await site.accounts.transfer({ key: 'mistake', legs: ['ann', 'bob'].map((to) => ({ from: 'bank', to, amount: 150n })) });
+    }
+    const [key, [from = '', to = '']] = [`k${step}`, random.shuffle(['ann', 'bob', 'cy'])];
+    const [amount, hold, of] = [random.pick([3n, 20n, 70n]), random.pick(holds.slice(-3)), random.pick(payments)];
+    const [status, max] = [random.pick(['open', 'open', 'frozen'] as const), random.pick([null, 400n])];
+    const kinds = {
+      fund: () => site.accounts.transfer(fund(key, to, amount)),
+      pay: () => site.accounts.transfer({ key, from, to, amount }),
+      hold: () => site.accounts.hold({ key, from, to, amount }),
+      adjust: () => site.accounts.adjust({ key, hold, by: amount - 10n }),
+      capture: () => site.accounts.capture({ key, hold, amount, excess: 'checked' }),
+      part: () => site.accounts.capture({ key, hold, amount: 2n, keepRest: true }),
+      release: () => site.accounts.release({ key, hold }),
+      refund: () => site.accounts.reverse({ key, of, amount: 3n }),
+      update: () => site.accounts.update({ key, id: from, status, max }),
+    };
+    const kind = random.pick(['pay', 'pay', 'hold', ...Object.keys(kinds)]) as keyof typeof kinds;
+    if (!(await kinds[kind]().catch(({ code }) => assert.equal(code, 'DECLINED')))) continue;
+    requests.set(key, kinds[kind]);
+    if (kind === 'hold' || kind === 'pay') (kind === 'hold' ? holds : payments).push(key);
+  }
+  const args = [(await site.lose()).source, '--exclude', '1:mistake'];
+  const listed = (await reconcile(site.cluster, ...args)).transactions.filter(({ action }) => action === 'resubmit');
+  assert.ok(listed.filter(({ wouldDecline }) => wouldDecline).length >= 3);
+  for (const { key, wouldDecline } of listed) {
+    if (wouldDecline !== undefined) {
+      assert.equal(
+        resultsOf(await site.replay(...args)).find((result) => !/same|excluded/.test(result)),
+        `${key} resubmit`,
+      );
+      await assert.rejects(requests.get(String(key)) ?? assert.fail(), { code: 'WOULD_DECLINE' });
+    }
+    args.push('--exclude', `1:${key}`);
+  }
+  assert.equal((await site.replay(...args)).code, 0);
 });
 
 test('the replay stops at a difference, and at what rests on the version of the source', LONG, async (context) => {

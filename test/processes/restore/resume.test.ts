@@ -119,14 +119,15 @@ test('a killed run blocks every partition, and --force lists what it overrides',
 
 test('a run that stops with an error blocks resume, until a replay is clean', LONG, async (context) => {
   const { ledger, save, restore } = await oldSite(context);
-  await ledger.begin({ type: 'signup', key: 'open' }).open({ id: 'mal', asset: 'EUR/2' }).commit();
-  await ledger.accounts().update({ key: 'dependent', id: 'mal', max: 5n });
+  await ledger.accounts().open({ id: 'mal', asset: 'EUR/2' });
   await ledger.submit(note('lost'));
-  const args = ['reconcile', await save('later'), '--apply', '--exclude', '1:open'];
-  const { run } = await restore();
-  assert.match((await run(...args)).err, /WOULD_DECLINE/);
+  const args = ['reconcile', await save('later'), '--apply'];
+  const { admin, run } = await restore();
+  await admin.accounts().open({ id: 'mal', asset: 'USD/2' });
+  const { err } = await run(...args);
+  assert.match(err, /WOULD_DECLINE: cannot replay/);
   assert.match((await run('resume')).err, UNFINISHED);
-  assert.equal((await run(...args, '--exclude', '1:dependent', '--yes')).code, 9);
+  assert.equal((await run(...args, '--exclude', /--exclude (1:\w+)/.exec(err)?.[1] ?? '')).code, 9);
   assert.equal((await run('resume')).code, 0);
 });
 
