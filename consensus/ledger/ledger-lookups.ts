@@ -10,7 +10,7 @@ import { INTACT, lastStepNumber, lastStepsIn, REVERSED, type ReversalState } fro
 import { isGone, LOOKUP_NEEDED, type LookupOutcome, type RuleLookups, type UnreadableLegs } from '../accounts/rule-context.ts';
 import type { ByteString } from '../vocabulary/accounts.ts';
 import { defined } from '../vocabulary/assert.ts';
-import type { Mutation } from '../vocabulary/effects.ts';
+import { type Mutation, readMutations } from '../vocabulary/effects.ts';
 import type { Key, Replay } from '../vocabulary/types.ts';
 import type { AccountLookup, RequiredLookups } from './account-lookup.ts';
 import type { NamedKeyLookup } from './admission.ts';
@@ -93,7 +93,7 @@ export class LedgerLookups implements RuleLookups {
     const mutations = this.mutationsAt(step.offset);
     if (typeof mutations === 'string') return mutations;
     // Unlike the log, a replay can supply a transaction that lacks the step.
-    if (mutations === this.#supplied?.get(step.offset)?.mutations) return lastStepsIn(mutations).get(offset) ?? 'compacted';
+    if (this.#supplied?.has(step.offset)) return lastStepsIn(mutations).get(offset) ?? 'compacted';
     return defined(this.#lookup, 'the lookup of loaded mutations').lastStepIn(mutations, offset);
   }
 
@@ -107,8 +107,10 @@ export class LedgerLookups implements RuleLookups {
     if (mutations === undefined) (this.#wanted?.offsets ?? this.#lookup?.missed)?.add(offset);
     if (!isGone(mutations)) return mutations ?? LOOKUP_NEEDED;
     const supplied = this.#supplied?.get(offset);
-    if (supplied === undefined) this.goneOffset = offset;
-    return supplied?.mutations ?? mutations;
+    // The outcome of the replay already has the tags that it has inherited.
+    if (supplied !== undefined) return readMutations(supplied.mutations).filter(({ kind }) => kind !== 'tags');
+    this.goneOffset = offset;
+    return mutations;
   }
 
   holdsAt(offset: number): ReportedHolds | undefined {

@@ -361,6 +361,13 @@ export function mutationsOf(bytes: Uint8Array | undefined, at = 0): Mutation[] {
   return mutations;
 }
 
+/** The same for mutations without the header of effects. */
+export function readMutations(bytes: Uint8Array): Mutation[] {
+  const mutations: Mutation[] = [];
+  for (const reader = new ByteReader(bytes); !reader.isAtEnd; ) mutations.push(readMutation(reader));
+  return mutations;
+}
+
 export function legsIn(mutations: readonly Mutation[]): LegPosting[] {
   return mutations.filter((mutation) => mutation.kind === 'leg');
 }

@@ -2,7 +2,6 @@
 // the offsets and the order (docs/internals/replay.md).
 import { isUtf8 } from 'node:buffer';
 import { setImmediate } from 'node:timers/promises';
-import { ByteReader } from '#model/bytes.js';
 import { emptyOutcome, type Outcome } from '#model/outcome.js';
 import { readOutcome } from '#model/outcome-reader.js';
 import {
@@ -25,7 +24,7 @@ import {
 } from '#protocol';
 import type { NodeService, PartitionService } from '../../consensus/ports/service.ts';
 import { type AccountOperation, AMOUNT_MAX, LOGGED_TAGS_MAX } from '../../consensus/vocabulary/accounts.ts';
-import { type Mutation, readMutation } from '../../consensus/vocabulary/effects.ts';
+import { readMutations } from '../../consensus/vocabulary/effects.ts';
 import type { EarlierTransaction, Refusal, Replay, Submission, SubmitResult } from '../../consensus/vocabulary/types.ts';
 import { ID_BYTES } from '../protocol/digests.ts';
 import { EnvelopeError, type EnvelopeLimits, envelopeOperation, loggedEnvelope } from '../protocol/envelope.ts';
@@ -112,15 +111,13 @@ function bytesOf({ transaction, outcome, operations, earlier }: ReplayItem): num
   );
 }
 
-function earlierOf({ mutations: bytes, outcome }: ReplayItem['earlier'][number]): EarlierTransaction {
-  const mutations: Mutation[] = [];
+function earlierOf({ mutations, outcome }: ReplayItem['earlier'][number]): EarlierTransaction {
   try {
-    for (const reader = new ByteReader(bytes); !reader.isAtEnd; ) mutations.push(readMutation(reader));
+    readMutations(mutations);
   } catch {
     throw new WireError('the mutations of an earlier transaction are malformed');
   }
-  // The outcome of the item has the tags that it has inherited.
-  return { mutations: mutations.filter(({ kind }) => kind !== 'tags'), outcome: checkedOutcome(readOutcome(new WireReader(outcome))) };
+  return { mutations, outcome: checkedOutcome(readOutcome(new WireReader(outcome))) };
 }
 
 function operationsIn(bytes: Uint8Array): AccountOperation[] {
