@@ -117,7 +117,7 @@ function command(caller: Caller, line: string) {
 }
 
 async function tail(caller: Caller, flags = ''): Promise<Json[]> {
-  const { code, out, err } = await command(caller, `tail -o json ${flags}`.trim());
+  const { code, out, err } = await command(caller, `tail --partition 1 -o json ${flags}`.trim());
   assert.equal(code, 0, err);
   return JSON.parse(out);
 }
@@ -141,7 +141,7 @@ test('a foreign transaction has only the allowed fields, in a page, an event and
   assert.deepEqual(stream.items(), items);
   const printed = await tail('shop');
   assert.deepEqual([offsetsOf(printed), printed[1]], [offsetsOf(items), paid]);
-  const { out } = await command('shop', 'tail --assets');
+  const { out } = await command('shop', 'tail --partition 1 --assets');
   assert.match(out, /leg buyer -> merchants:7 12.50 EUR\/2 {3}tag order=1 {3}key \(hidden\)\n/);
   assert.doesNotMatch(out, /secret|undefined|cards/);
 });
@@ -198,7 +198,7 @@ test('filters by caller and account prefix apply to every role, and only to what
     ['auditor', 'accountPrefix=merchants:8&accountPrefix=none', [AT.opened, AT.rivalPaid]],
     ['auditor', 'accountPrefix=merchants:7&declined=true', [AT.opened, AT.paid, AT.refund, AT.ownDecline, AT.decline]],
     ['shop', 'caller=shop', [AT.refund, AT.ownDecline]],
-    ['shop', 'caller=cards', []],
+    ['shop', 'caller=cards&caller=shop', [AT.refund, AT.ownDecline]],
     ['shop', 'accountPrefix=merchants:8', []],
     ['shop', 'tag=card:secret', []],
     ['shop', 'tag=order:1', [AT.paid, AT.refund]],
@@ -215,6 +215,7 @@ test('filters by caller and account prefix apply to every role, and only to what
   assert.deepEqual(offsetsOf(await tail('auditor', '--caller shop --last 1')), [AT.ownDecline]);
   const { next } = await page('auditor', 'caller=shop&limit=1');
   assert.deepEqual(offsetsOf((await page('auditor', `cursor=${next}`)).items), [AT.ownDecline]);
+  for (const path of PATHS) assertProblem(await get('shop', `${path}?caller=cards`), [400, 'INVALID'], /`readKeys`/);
   for (const query of ['declined=1', 'assets=yes', 'caller=']) assertProblem(await get('auditor', `/v1/log?${query}`), [400, 'INVALID']);
 });
 
@@ -231,7 +232,9 @@ test('a partition without a grant and an unreadable account are FORBIDDEN, even 
   for (const [query, pattern] of [
     ['partition=2', /no grant in partition 2/],
     ...['from=1', 'from=2', 'from=99'].map((from) => [`partition=3&${from}`, /no grant in partition 3/] as const),
-    ...['from=1', 'from=99', `after=${(await page('shop')).place}`].map((start) => [`account=buyer&${start}`, /`read`.*"buyer"/] as const),
+    ...['from=1', 'from=99', `after=${(await page('shop')).place}`].map(
+      (start) => [`partition=1&account=buyer&${start}`, /`read`.*"buyer"/] as const,
+    ),
   ] as const) {
     for (const path of PATHS) assertProblem(await get('shop', `${path}?${query}`), FORBIDDEN, pattern);
     const { code, err } = await command('shop', `tail --${query.replaceAll('&', ' --')}`);
