@@ -5,11 +5,13 @@ import { recognizeCopies } from '../api/error-identity.ts';
 import { invalid, LedgerlineError } from '../api/errors.ts';
 import { checkList, checkRecord, shown } from '../input/arguments.ts';
 import { fieldsOf } from '../input/copy-input.ts';
+import { refusedWrite } from '../input/refused-write.ts';
 import { decodeJson, encodeJson } from './json.ts';
+import { findMaskedDigits, hasLongNumber } from './masked-digits.ts';
 import { type Parsed, runSchema, runWithoutBounds } from './run-schema.ts';
 import { withClockAt } from './schema-clock.ts';
 import { addedFields, firstDifference } from './schema-output.ts';
-import { withoutStripped } from './strip.ts';
+import { type Parse, withoutStripped } from './strip.ts';
 
 /** Long enough for `Date.now()` to change. */
 const CLOCK_TICK_MS = 2;
@@ -33,8 +35,8 @@ export interface EncodedPayload {
   readonly text: string;
   /** The whole input. Never written, but an earlier client may have committed it. */
   readonly original: string;
-  /** Set if the payload must not be written because each reader would parse it differently. */
-  readonly unstable: LedgerlineError | undefined;
+  /** Set if the payload must not be written: readers would parse it differently, or it has a masked number. */
+  readonly refusal: LedgerlineError | undefined;
 }
 
 /** A committed payload that is missing, is not JSON, or does not match the schema of its type. */
@@ -89,15 +91,15 @@ export class Payloads {
 
   /** A payload as it is committed. Throws INVALID. */
   textOf(type: string, payload: unknown): string {
-    const { text, unstable } = this.#encode(type, payload);
-    if (unstable !== undefined) throw unstable;
+    const { text, refusal } = this.#encode(type, payload);
+    if (refusal !== undefined) throw refusal;
     return text;
   }
 
   /** What would be committed for this JSON as a payload of `type`, or `undefined` if it is not valid for that type. */
   maybeStripped(type: string, original: string): string | undefined {
     try {
-      return this.textOf(type, decodeJson(original));
+      return this.#encode(type, decodeJson(original)).text;
     } catch {
       return undefined;
     }
@@ -128,13 +130,16 @@ export class Payloads {
       const earlier = withClockAt(Date.now() - shiftMs, run);
       if (earlier.failure === undefined) path ??= firstDifference(output, earlier.value);
     }
-    if (path !== undefined) return { text: original, original, unstable: unstableError(type, path) };
+    if (path !== undefined) return { text: original, original, refusal: unstableError(type, path) };
     if (needsClockCheck) for (const id of unchecked) this.#clockChecked.add(id);
-    const stripped = withoutStripped(input, { output, characters: original.length }, (trial) => {
+    const parse: Parse = (trial) => {
       const result = runSchema(schema, trial);
       return result.failure === undefined ? result : undefined;
-    });
-    return { text: stripped === input ? original : encodeJson(stripped), original, unstable: undefined };
+    };
+    const stripped = withoutStripped(input, { output, characters: original.length }, parse);
+    const text = stripped === input ? original : encodeJson(stripped);
+    const masked = hasLongNumber(text) ? findMaskedDigits(stripped, output, parse) : undefined;
+    return { text, original, refusal: masked && maskedError(type, masked) };
   }
 
   /** Adds a lazily parsed `payload` to a transaction whose type has a schema, unless a grant hides its content. */
@@ -199,4 +204,11 @@ function unstableError(type: string, path: readonly string[]): LedgerlineError {
   const field = path.length === 0 ? 'its value' : `\`${path.join('.')}\``;
   const hint = 'set the field in the payload: the schema runs on every read, so it must not generate IDs or times';
   return new LedgerlineError('INVALID', `the payload of ${type} parses differently each time: the schema generates ${field}`, { hint });
+}
+
+/** The message must not contain the number. */
+function maskedError(type: string, path: readonly string[]): LedgerlineError {
+  const field = path.length === 0 ? 'its value' : `\`${path.join('.')}\``;
+  const message = `the schema of ${type} hides a long number in ${field} from readers, but the log would keep all its digits for ever`;
+  return refusedWrite(message, 'mask or remove the number before the call, instead of in the schema');
 }

@@ -86,7 +86,7 @@ export class OrderedSubmit {
    * Nothing refers to the caller's objects afterwards. If this throws, pass the error to `addInvalid`.
    */
   add(position: number, { input, payload, firstUse }: PreparedInput, options: CallOptions): void {
-    if (payload?.unstable !== undefined) {
+    if (payload?.refusal !== undefined) {
       this.#parts.push({ position, input: copyInput(input), payload, firstUse, options });
       this.#batch = undefined;
       return;

@@ -187,8 +187,8 @@ export class Submits {
   #start(prepared: PreparedInput, options: CallOptions, completion: Completion): void {
     const { input, payload, firstUse } = prepared;
     if (input.replaces !== undefined) this.#sendReplacing(prepared, input.replaces, options).then(completion.resolve, completion.reject);
-    else if (payload?.unstable === undefined) this.#send(input, options, completion, { retry: payload ?? NO_PAYLOAD, firstUse });
-    else this.#sendUnstable(copyInput(input), options, { retry: payload, firstUse }).then(completion.resolve, completion.reject);
+    else if (payload?.refusal === undefined) this.#send(input, options, completion, { retry: payload ?? NO_PAYLOAD, firstUse });
+    else this.#sendIfKeyTaken(copyInput(input), options, { retry: payload, firstUse }).then(completion.resolve, completion.reject);
   }
 
   /** Throws before it voids any key if the write is invalid. */
@@ -223,8 +223,8 @@ export class Submits {
     }
   }
 
-  /** A payload that readers would parse differently is INVALID, unless this is a retry of a committed transaction. */
-  async #sendUnstable(
+  /** A payload with a `refusal` is INVALID, unless this is a retry of a committed transaction. */
+  async #sendIfKeyTaken(
     input: TransactionInput | RetryInput,
     options: CallOptions,
     checks: ResultChecks & { readonly retry: EncodedPayload },
@@ -233,7 +233,7 @@ export class Submits {
       const key = submittedKey(input, this.#context.cluster.partitions)?.handle;
       const { deadlineMs = this.#context.defaultDeadlineMs, signal } = checkOptions(options);
       const receipt = key && (await submitIfKeyTaken(this.calls, { input, key, checks }, { deadlineMs, signal }));
-      if (receipt === undefined) throw checks.retry.unstable;
+      if (receipt === undefined) throw checks.retry.refusal;
       return receipt;
     } catch (error) {
       throw LedgerlineError.is(error) && RESOLVING_CODES.includes(error.code) ? error : this.unsent(error, input);
