@@ -64,7 +64,8 @@ export async function openPayments(ledger: Ledgerline) {
       decide('capture.v1', key, request, async (decision) => {
         const hold = await retained(decision, accounts.getHold(request.hold));
         if (hold === undefined || nameOf(hold.to) === undefined) return decision.refuse('UNKNOWN_HOLD');
-        const amount = request.cents ?? hold.amount;
+        const amount = 'cents' in request ? request.cents : hold.amount;
+        if (amount === undefined) throw new TypeError('`cents` is undefined: omit it to capture the whole hold');
         decision.capture({ hold: request.hold, amount }).transfer({ from: hold.to, to: 'fees', amount: feeOf(amount) });
         return 'paid';
       }),

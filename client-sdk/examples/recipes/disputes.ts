@@ -37,6 +37,8 @@ export async function openDispute(ledger: Ledgerline, dispute: Dispute, prefix =
       return { key, isRefund: true };
     } catch (error) {
       if (!LedgerlineError.is(error) || attempt === ATTEMPTS_MAX) throw error;
+      // With an id such as `case-null`, the SDK reports a repeated call. A win must still find the dispute.
+      if (error.code === 'KEY_REUSED' && error.duplicate) return { key, isRefund: true };
       earlier.push(next.key);
       if (error.code === 'VOID') continue;
       if (error.reason !== 'EXCEEDS_ORIGINAL' && error.reason !== 'ALREADY_REVERSED') throw error;
