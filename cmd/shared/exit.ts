@@ -1,6 +1,7 @@
 // The exit codes of the CLI, and the error class with which commands fail.
 
 import type { KeyInput, SnapshotPosition } from '@ledgerline/client';
+import { withoutLongValues } from '#model/long-values.js';
 import { messageOf } from '../../consensus/vocabulary/message-of.ts';
 import { bytesMember } from '../../rpc/formats/bytes-text.ts';
 import { redacted } from './redact.ts';
@@ -38,10 +39,10 @@ export class CommandError extends Error {
     message: string,
     options: { readonly exit?: ExitCode; readonly code: string; readonly hint: string; readonly cause?: unknown },
   ) {
-    super(message, { cause: options.cause });
+    super(withoutLongValues(message), { cause: options.cause });
     this.exit = options.exit ?? EXIT.failed;
     this.code = options.code;
-    this.hint = options.hint;
+    this.hint = withoutLongValues(options.hint);
   }
 }
 
@@ -143,7 +144,6 @@ const COMMANDS: readonly (readonly [string | RegExp, string])[] = [
   [/`amount`, `amounts` with .*, and `reinstate`/g, '`--amount`, `--leg N=AMOUNT` for each leg to refund, and `--reinstate`'],
   [/`amounts` with what each posted leg returns/g, '`--leg N=AMOUNT` for the amounts that the legs return'],
   ['`transaction`', '`ledgerline accounts transaction KEY`'],
-  ['a later limit', 'a later --commit-before'],
   ['call `resolve(error.key)`', 'run `ledgerline resolve KEY`'],
   ['omit `effectiveAt`', 'omit `--effective-at`'],
   ['`replaces`', '`--replaces`'],

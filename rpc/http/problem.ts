@@ -1,9 +1,11 @@
 // The errors of the HTTP API, and their RFC 9457 problem documents. This file decides the status and the `outcome` that
 // a caller sees: a 4xx never hides a write that may have committed, and a 5xx never claims that a write did not. A 4xx
 // has an unknown outcome only for WOULD_DECLINE, and for a refused write that another gateway may have committed.
+
 import { type ErrorCode, LedgerlineError } from '@ledgerline/client';
 import { refusalOf } from '@ledgerline/client/internal';
 import type { z } from 'zod';
+import { withoutLongValues } from '#model/long-values.js';
 import { bytesMember } from '../formats/bytes-text.ts';
 import {
   CORRECT_REQUEST,
@@ -87,7 +89,7 @@ export class Problem extends Error {
   readonly refusal: HttpRefusal | undefined;
 
   constructor(code: ProblemCode, detail: string, { refusal, hint = refusal?.advice, headers = {}, offset }: ProblemDetails = {}) {
-    super(detail);
+    super(withoutLongValues(detail));
     this.code = code;
     this.status = GATEWAY_CODES[code][0];
     this.hint = hint ?? GATEWAY_CODES[code][1];

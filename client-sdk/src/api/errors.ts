@@ -1,5 +1,6 @@
 // LedgerlineError, and for each error code whether a retry can succeed and what the caller should do.
 
+import { withoutLongValues } from '../../model/long-values.ts';
 import { PAUSED_DETAIL } from '../../model/pause.ts';
 import type { AccountDecline, AccountDeclineReason } from '../../protocol/types/account-effects.ts';
 import type { Denial, Outcome } from '../../protocol/types/common.ts';
@@ -45,7 +46,7 @@ const MEANINGS: Readonly<Record<ErrorCode, Meaning>> = {
   },
   TOO_LATE: {
     retryable: false,
-    hint: 'submit again with the same key and a later limit. Another process may commit under this key, so call `resolve(error.key)` before you decline the request',
+    hint: 'the request has expired, so do not extend its limit. Another process may commit under this key, so call `resolve(error.key)` before you decline it, or decide it again under a new key',
   },
   DECLINED: {
     retryable: false,
@@ -258,7 +259,7 @@ export class LedgerlineError extends Error {
   declare readonly declined?: AccountDecline;
 
   constructor(code: ErrorCode, message: string, details: ErrorDetails = {}) {
-    super(message, details.cause === undefined ? undefined : { cause: details.cause });
+    super(withoutLongValues(message), details.cause === undefined ? undefined : { cause: details.cause });
     this.code = code;
     this.outcome = details.outcome ?? 'none';
     if (code === 'FORBIDDEN')

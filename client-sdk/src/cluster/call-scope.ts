@@ -101,6 +101,7 @@ export class CallScope implements Timed, Abortable {
     this.#node = about.node;
     context.ticker.add(this, this.#deadlineMs);
     context.closing.add(this);
+    if (context.cluster.isClosed) this.#finish('CLOSED', undefined);
     if (options.signal?.aborted) this.onAbort(options.signal.reason);
     else if (options.signal !== undefined) context.aborts.watch(options.signal, this);
   }

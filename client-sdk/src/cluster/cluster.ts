@@ -118,6 +118,10 @@ export class Cluster {
     return this.#id ?? '';
   }
 
+  get isClosed(): boolean {
+    return this.#isClosed;
+  }
+
   /** 0 before the first contact. */
   get partitions(): number {
     return this.#partitions;

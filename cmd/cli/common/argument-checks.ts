@@ -97,5 +97,7 @@ export function usageHint(args: readonly string[], help: string): string {
 /** In a tie, prefers a flag with the same first letter, because typos rarely affect the first letter. */
 function closestTo(name: string, flags: readonly string[]): string | undefined {
   const sameInitial = flags.filter((flag) => flag[0] === name[0]?.toLowerCase());
-  return closestMatch(name, [...sameInitial, ...flags], { maxDistance: EDIT_DISTANCE_MAX });
+  // Swapping two adjacent letters is the likeliest mistake, but has the edit distance 2.
+  const swaps = [...name].map((letter, at) => name.slice(0, at) + name.charAt(at + 1) + letter + name.slice(at + 2));
+  return flags.find((flag) => swaps.includes(flag)) ?? closestMatch(name, [...sameInitial, ...flags], { maxDistance: EDIT_DISTANCE_MAX });
 }

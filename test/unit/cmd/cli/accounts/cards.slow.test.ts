@@ -113,11 +113,7 @@ test('after --commit-before, no write commits and its key stays unused', async (
     'release auth --key r',
     'accounts close-period --key p --before 2020-01-01',
   ]) {
-    assert.match(
-      (await run(`${line} --commit-before 2020-01-01T00:00Z`)).err,
-      /TOO_LATE.*\n.*later --commit-before.*`ledgerline resolve/,
-      line,
-    );
+    assert.match((await run(`${line} --commit-before 2020-01-01T00:00Z`)).err, /TOO_LATE.*\n.*do not extend.*`ledgerline resolve/, line);
     await out(`${line} --commit-before ${FUTURE}`);
   }
 });
