@@ -102,10 +102,16 @@ function protoComment({ doc, protoDoc = doc }, indent) {
   return protoDoc === null ? [] : wrapped(capitalized(protoDoc), `${indent}// `);
 }
 
+/** With explicit presence, a generated client sends an empty limit, so that the leader can refuse it. */
+function hasPresence({ kind }, { name, type, optional, default: byDefault }) {
+  const isOptional = optional !== undefined || byDefault !== undefined;
+  return isOptional && kind !== 'update' && name !== 'min' && (type === 'amount' || type === 'limit');
+}
+
 function protoMessage(operation) {
   const fields = operation.numbered.flatMap((field) => [
     ...protoComment(field, '    '),
-    `    ${typeOf(field, 'proto')} ${protoName(field.name)} = ${field.number};`,
+    `    ${hasPresence(operation, field) ? 'optional ' : ''}${typeOf(field, 'proto')} ${protoName(field.name)} = ${field.number};`,
   ]);
   return [...protoComment(operation, '  '), `  message ${capitalized(operation.kind)} {`, ...fields, '  }'];
 }
@@ -130,6 +136,7 @@ function protoFile() {
     text.slice(0, start + PROTO_START.length),
     '// Account ids and hold ids are 1 to 256 bytes of UTF-8. An amount is an integer from 0 to 2^128 - 1 in the smallest',
     '// unit of the asset, written in decimal without a sign or leading zeros. Limits and balances may begin with "-".',
+    '// An `optional` string that is present but empty is INVALID if its default would lift a limit.',
     'message AccountOperation {',
     '  oneof operation {',
     ...operations.map(({ kind, number }) => `    ${capitalized(kind)} ${protoName(kind)} = ${number};`),
@@ -137,15 +144,15 @@ function protoFile() {
     ...operations.flatMap(protoMessage),
     '  // Inclusive bounds on an amount, which may begin with "-". At least one must be set.',
     '  message Bounds {',
-    ...BOUND_NAMES.map((name, at) => `    string ${name} = ${at + 1};`),
+    ...BOUND_NAMES.map((name, at) => `    optional string ${name} = ${at + 1};`),
     '  }',
     '  // An account from which a leg draws. It gives nothing while it is frozen or closed.',
     '  message Source {',
     '    string account = 1;',
-    '    // The most that it gives. Empty: no limit.',
-    '    string at_most = 2;',
+    '    // The most that it gives. Absent: no limit.',
+    '    optional string at_most = 2;',
     '    // The available balance that it keeps, which may begin with "-". Its `min` applies too.',
-    '    string keep = 3;',
+    '    optional string keep = 3;',
     '  }',
     '}',
     ...enumerations.flatMap(protoEnum),

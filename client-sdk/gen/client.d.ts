@@ -281,7 +281,7 @@ export namespace ledgerline {
 					upTo: boolean;
 					force: boolean;
 					sources: ledgerline.client.v1.AccountOperation.Source[];
-					atLeast: string;
+					atLeast: (string|null);
 					static encode(message: ledgerline.client.v1.AccountOperation.Leg.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 					static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.AccountOperation.Leg & ledgerline.client.v1.AccountOperation.Leg.$Shape;
 				}
@@ -293,7 +293,7 @@ export namespace ledgerline {
 						upTo?: boolean;
 						force?: boolean;
 						sources?: ledgerline.client.v1.AccountOperation.Source.$Properties[];
-						atLeast?: string;
+						atLeast?: (string|null);
 						$unknowns?: Uint8Array[];
 					}
 					type $Shape = ledgerline.client.v1.AccountOperation.Leg.$Properties;
@@ -304,7 +304,7 @@ export namespace ledgerline {
 					id: string;
 					asset: string;
 					min: string;
-					max: string;
+					max: (string|null);
 					metadata: string;
 					static encode(message: ledgerline.client.v1.AccountOperation.Open.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 					static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.AccountOperation.Open & ledgerline.client.v1.AccountOperation.Open.$Shape;
@@ -314,7 +314,7 @@ export namespace ledgerline {
 						id?: string;
 						asset?: string;
 						min?: string;
-						max?: string;
+						max?: (string|null);
 						metadata?: string;
 						$unknowns?: Uint8Array[];
 					}
@@ -351,7 +351,7 @@ export namespace ledgerline {
 					amount: string;
 					expiresInMs: (number|null);
 					upTo: boolean;
-					atLeast: string;
+					atLeast: (string|null);
 					expiresAt: (number|null);
 					static encode(message: ledgerline.client.v1.AccountOperation.Hold.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 					static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.AccountOperation.Hold & ledgerline.client.v1.AccountOperation.Hold.$Shape;
@@ -364,7 +364,7 @@ export namespace ledgerline {
 						amount?: string;
 						expiresInMs?: (number|null);
 						upTo?: boolean;
-						atLeast?: string;
+						atLeast?: (string|null);
 						expiresAt?: (number|null);
 						$unknowns?: Uint8Array[];
 					}
@@ -374,7 +374,7 @@ export namespace ledgerline {
 					constructor(properties?: ledgerline.client.v1.AccountOperation.Capture.$Properties);
 					$unknowns?: Uint8Array[];
 					hold: string;
-					amount: string;
+					amount: (string|null);
 					keepRest: boolean;
 					excess: ledgerline.client.v1.AccountCaptureExcess;
 					static encode(message: ledgerline.client.v1.AccountOperation.Capture.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
@@ -383,7 +383,7 @@ export namespace ledgerline {
 				namespace Capture {
 					interface $Properties {
 						hold?: string;
-						amount?: string;
+						amount?: (string|null);
 						keepRest?: boolean;
 						excess?: ledgerline.client.v1.AccountCaptureExcess;
 						$unknowns?: Uint8Array[];
@@ -409,7 +409,7 @@ export namespace ledgerline {
 					$unknowns?: Uint8Array[];
 					of: ledgerline.client.v1.Key;
 					force: boolean;
-					amount: string;
+					amount: (string|null);
 					amounts: string[];
 					reinstate: boolean;
 					static encode(message: ledgerline.client.v1.AccountOperation.Reverse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
@@ -419,7 +419,7 @@ export namespace ledgerline {
 					interface $Properties {
 						of?: ledgerline.client.v1.Key.$Properties;
 						force?: boolean;
-						amount?: string;
+						amount?: (string|null);
 						amounts?: string[];
 						reinstate?: boolean;
 						$unknowns?: Uint8Array[];
@@ -427,7 +427,7 @@ export namespace ledgerline {
 					type $Shape = {
 					  of?: ledgerline.client.v1.Key.$Shape;
 					  force?: boolean;
-					  amount?: string;
+					  amount?: string|null;
 					  amounts?: string[];
 					  reinstate?: boolean;
 					  $unknowns?: Uint8Array[];
@@ -540,17 +540,17 @@ export namespace ledgerline {
 				class Bounds {
 					constructor(properties?: ledgerline.client.v1.AccountOperation.Bounds.$Properties);
 					$unknowns?: Uint8Array[];
-					eq: string;
-					gte: string;
-					lte: string;
+					eq: (string|null);
+					gte: (string|null);
+					lte: (string|null);
 					static encode(message: ledgerline.client.v1.AccountOperation.Bounds.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 					static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.AccountOperation.Bounds & ledgerline.client.v1.AccountOperation.Bounds.$Shape;
 				}
 				namespace Bounds {
 					interface $Properties {
-						eq?: string;
-						gte?: string;
-						lte?: string;
+						eq?: (string|null);
+						gte?: (string|null);
+						lte?: (string|null);
 						$unknowns?: Uint8Array[];
 					}
 					type $Shape = ledgerline.client.v1.AccountOperation.Bounds.$Properties;
@@ -559,16 +559,16 @@ export namespace ledgerline {
 					constructor(properties?: ledgerline.client.v1.AccountOperation.Source.$Properties);
 					$unknowns?: Uint8Array[];
 					account: string;
-					atMost: string;
-					keep: string;
+					atMost: (string|null);
+					keep: (string|null);
 					static encode(message: ledgerline.client.v1.AccountOperation.Source.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 					static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.AccountOperation.Source & ledgerline.client.v1.AccountOperation.Source.$Shape;
 				}
 				namespace Source {
 					interface $Properties {
 						account?: string;
-						atMost?: string;
-						keep?: string;
+						atMost?: (string|null);
+						keep?: (string|null);
 						$unknowns?: Uint8Array[];
 					}
 					type $Shape = ledgerline.client.v1.AccountOperation.Source.$Properties;

@@ -1242,7 +1242,14 @@ export const ledgerline = $root.ledgerline = (() => {
 					Leg.prototype.upTo = false;
 					Leg.prototype.force = false;
 					Leg.prototype.sources = $util.emptyArray;
-					Leg.prototype.atLeast = "";
+					Leg.prototype.atLeast = null;
+					// OneOf field names bound to virtual getters and setters
+					let $oneOfFields;
+					// Virtual OneOf for proto3 optional field
+					$Object.defineProperty(Leg.prototype, "_atLeast", {
+						get: $util.oneOfGetter($oneOfFields = ["atLeast"]),
+						set: $util.oneOfSetter($oneOfFields)
+					});
 					Leg.encode = function (message, writer, _depth) {
 						if (!writer)
 							writer = $Writer.create();
@@ -1263,7 +1270,7 @@ export const ledgerline = $root.ledgerline = (() => {
 						if (message.sources != null && message.sources.length)
 							for (let i = 0; i < message.sources.length; ++i)
 								$root.ledgerline.client.v1.AccountOperation.Source.encode(message.sources[i], writer.uint32(50).fork(), _depth + 1).ldelim();
-						if (message.atLeast != null && $Object.hasOwnProperty.call(message, "atLeast") && message.atLeast !== "")
+						if (message.atLeast != null && $Object.hasOwnProperty.call(message, "atLeast"))
 							writer.uint32(58).string(message.atLeast);
 						if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
 							for (let i = 0; i < message.$unknowns.length; ++i)
@@ -1353,10 +1360,8 @@ export const ledgerline = $root.ledgerline = (() => {
 							case 7: {
 									if (wireType !== 2)
 										break;
-									if ((value = reader.stringVerify()).length)
-										message.atLeast = value;
-									else
-										delete message.atLeast;
+									message.atLeast = reader.stringVerify();
+									message._atLeast = "atLeast";
 									continue;
 								}
 							}
@@ -1387,8 +1392,15 @@ export const ledgerline = $root.ledgerline = (() => {
 					Open.prototype.id = "";
 					Open.prototype.asset = "";
 					Open.prototype.min = "";
-					Open.prototype.max = "";
+					Open.prototype.max = null;
 					Open.prototype.metadata = "";
+					// OneOf field names bound to virtual getters and setters
+					let $oneOfFields;
+					// Virtual OneOf for proto3 optional field
+					$Object.defineProperty(Open.prototype, "_max", {
+						get: $util.oneOfGetter($oneOfFields = ["max"]),
+						set: $util.oneOfSetter($oneOfFields)
+					});
 					Open.encode = function (message, writer, _depth) {
 						if (!writer)
 							writer = $Writer.create();
@@ -1402,7 +1414,7 @@ export const ledgerline = $root.ledgerline = (() => {
 							writer.uint32(18).string(message.asset);
 						if (message.min != null && $Object.hasOwnProperty.call(message, "min") && message.min !== "")
 							writer.uint32(26).string(message.min);
-						if (message.max != null && $Object.hasOwnProperty.call(message, "max") && message.max !== "")
+						if (message.max != null && $Object.hasOwnProperty.call(message, "max"))
 							writer.uint32(34).string(message.max);
 						if (message.metadata != null && $Object.hasOwnProperty.call(message, "metadata") && message.metadata !== "")
 							writer.uint32(42).string(message.metadata);
@@ -1468,10 +1480,8 @@ export const ledgerline = $root.ledgerline = (() => {
 							case 4: {
 									if (wireType !== 2)
 										break;
-									if ((value = reader.stringVerify()).length)
-										message.max = value;
-									else
-										delete message.max;
+									message.max = reader.stringVerify();
+									message._max = "max";
 									continue;
 								}
 							case 5: {
@@ -1638,13 +1648,18 @@ export const ledgerline = $root.ledgerline = (() => {
 					Hold.prototype.amount = "";
 					Hold.prototype.expiresInMs = null;
 					Hold.prototype.upTo = false;
-					Hold.prototype.atLeast = "";
+					Hold.prototype.atLeast = null;
 					Hold.prototype.expiresAt = null;
 					// OneOf field names bound to virtual getters and setters
 					let $oneOfFields;
 					// Virtual OneOf for proto3 optional field
 					$Object.defineProperty(Hold.prototype, "_expiresInMs", {
 						get: $util.oneOfGetter($oneOfFields = ["expiresInMs"]),
+						set: $util.oneOfSetter($oneOfFields)
+					});
+					// Virtual OneOf for proto3 optional field
+					$Object.defineProperty(Hold.prototype, "_atLeast", {
+						get: $util.oneOfGetter($oneOfFields = ["atLeast"]),
 						set: $util.oneOfSetter($oneOfFields)
 					});
 					// Virtual OneOf for proto3 optional field
@@ -1671,7 +1686,7 @@ export const ledgerline = $root.ledgerline = (() => {
 							writer.uint32(40).uint64(message.expiresInMs);
 						if (message.upTo != null && $Object.hasOwnProperty.call(message, "upTo") && message.upTo !== false)
 							writer.uint32(48).bool(message.upTo);
-						if (message.atLeast != null && $Object.hasOwnProperty.call(message, "atLeast") && message.atLeast !== "")
+						if (message.atLeast != null && $Object.hasOwnProperty.call(message, "atLeast"))
 							writer.uint32(58).string(message.atLeast);
 						if (message.expiresAt != null && $Object.hasOwnProperty.call(message, "expiresAt"))
 							writer.uint32(64).sint64(message.expiresAt);
@@ -1762,10 +1777,8 @@ export const ledgerline = $root.ledgerline = (() => {
 							case 7: {
 									if (wireType !== 2)
 										break;
-									if ((value = reader.stringVerify()).length)
-										message.atLeast = value;
-									else
-										delete message.atLeast;
+									message.atLeast = reader.stringVerify();
+									message._atLeast = "atLeast";
 									continue;
 								}
 							case 8: {
@@ -1801,9 +1814,16 @@ export const ledgerline = $root.ledgerline = (() => {
 									this[keys[i]] = properties[keys[i]];
 					};
 					Capture.prototype.hold = "";
-					Capture.prototype.amount = "";
+					Capture.prototype.amount = null;
 					Capture.prototype.keepRest = false;
 					Capture.prototype.excess = 0;
+					// OneOf field names bound to virtual getters and setters
+					let $oneOfFields;
+					// Virtual OneOf for proto3 optional field
+					$Object.defineProperty(Capture.prototype, "_amount", {
+						get: $util.oneOfGetter($oneOfFields = ["amount"]),
+						set: $util.oneOfSetter($oneOfFields)
+					});
 					Capture.encode = function (message, writer, _depth) {
 						if (!writer)
 							writer = $Writer.create();
@@ -1813,7 +1833,7 @@ export const ledgerline = $root.ledgerline = (() => {
 							throw $Error("max depth exceeded");
 						if (message.hold != null && $Object.hasOwnProperty.call(message, "hold") && message.hold !== "")
 							writer.uint32(10).string(message.hold);
-						if (message.amount != null && $Object.hasOwnProperty.call(message, "amount") && message.amount !== "")
+						if (message.amount != null && $Object.hasOwnProperty.call(message, "amount"))
 							writer.uint32(18).string(message.amount);
 						if (message.keepRest != null && $Object.hasOwnProperty.call(message, "keepRest") && message.keepRest !== false)
 							writer.uint32(24).bool(message.keepRest);
@@ -1863,10 +1883,8 @@ export const ledgerline = $root.ledgerline = (() => {
 							case 2: {
 									if (wireType !== 2)
 										break;
-									if ((value = reader.stringVerify()).length)
-										message.amount = value;
-									else
-										delete message.amount;
+									message.amount = reader.stringVerify();
+									message._amount = "amount";
 									continue;
 								}
 							case 3: {
@@ -1991,9 +2009,16 @@ export const ledgerline = $root.ledgerline = (() => {
 					};
 					Reverse.prototype.of = null;
 					Reverse.prototype.force = false;
-					Reverse.prototype.amount = "";
+					Reverse.prototype.amount = null;
 					Reverse.prototype.amounts = $util.emptyArray;
 					Reverse.prototype.reinstate = false;
+					// OneOf field names bound to virtual getters and setters
+					let $oneOfFields;
+					// Virtual OneOf for proto3 optional field
+					$Object.defineProperty(Reverse.prototype, "_amount", {
+						get: $util.oneOfGetter($oneOfFields = ["amount"]),
+						set: $util.oneOfSetter($oneOfFields)
+					});
 					Reverse.encode = function (message, writer, _depth) {
 						if (!writer)
 							writer = $Writer.create();
@@ -2005,7 +2030,7 @@ export const ledgerline = $root.ledgerline = (() => {
 							$root.ledgerline.client.v1.Key.encode(message.of, writer.uint32(10).fork(), _depth + 1).ldelim();
 						if (message.force != null && $Object.hasOwnProperty.call(message, "force") && message.force !== false)
 							writer.uint32(16).bool(message.force);
-						if (message.amount != null && $Object.hasOwnProperty.call(message, "amount") && message.amount !== "")
+						if (message.amount != null && $Object.hasOwnProperty.call(message, "amount"))
 							writer.uint32(26).string(message.amount);
 						if (message.amounts != null && message.amounts.length)
 							for (let i = 0; i < message.amounts.length; ++i)
@@ -2062,10 +2087,8 @@ export const ledgerline = $root.ledgerline = (() => {
 							case 3: {
 									if (wireType !== 2)
 										break;
-									if ((value = reader.stringVerify()).length)
-										message.amount = value;
-									else
-										delete message.amount;
+									message.amount = reader.stringVerify();
+									message._amount = "amount";
 									continue;
 								}
 							case 4: {
@@ -2705,9 +2728,26 @@ export const ledgerline = $root.ledgerline = (() => {
 								if (properties[keys[i]] != null && keys[i] !== "__proto__")
 									this[keys[i]] = properties[keys[i]];
 					};
-					Bounds.prototype.eq = "";
-					Bounds.prototype.gte = "";
-					Bounds.prototype.lte = "";
+					Bounds.prototype.eq = null;
+					Bounds.prototype.gte = null;
+					Bounds.prototype.lte = null;
+					// OneOf field names bound to virtual getters and setters
+					let $oneOfFields;
+					// Virtual OneOf for proto3 optional field
+					$Object.defineProperty(Bounds.prototype, "_eq", {
+						get: $util.oneOfGetter($oneOfFields = ["eq"]),
+						set: $util.oneOfSetter($oneOfFields)
+					});
+					// Virtual OneOf for proto3 optional field
+					$Object.defineProperty(Bounds.prototype, "_gte", {
+						get: $util.oneOfGetter($oneOfFields = ["gte"]),
+						set: $util.oneOfSetter($oneOfFields)
+					});
+					// Virtual OneOf for proto3 optional field
+					$Object.defineProperty(Bounds.prototype, "_lte", {
+						get: $util.oneOfGetter($oneOfFields = ["lte"]),
+						set: $util.oneOfSetter($oneOfFields)
+					});
 					Bounds.encode = function (message, writer, _depth) {
 						if (!writer)
 							writer = $Writer.create();
@@ -2715,11 +2755,11 @@ export const ledgerline = $root.ledgerline = (() => {
 							_depth = 0;
 						if (_depth > $util.recursionLimit)
 							throw $Error("max depth exceeded");
-						if (message.eq != null && $Object.hasOwnProperty.call(message, "eq") && message.eq !== "")
+						if (message.eq != null && $Object.hasOwnProperty.call(message, "eq"))
 							writer.uint32(10).string(message.eq);
-						if (message.gte != null && $Object.hasOwnProperty.call(message, "gte") && message.gte !== "")
+						if (message.gte != null && $Object.hasOwnProperty.call(message, "gte"))
 							writer.uint32(18).string(message.gte);
-						if (message.lte != null && $Object.hasOwnProperty.call(message, "lte") && message.lte !== "")
+						if (message.lte != null && $Object.hasOwnProperty.call(message, "lte"))
 							writer.uint32(26).string(message.lte);
 						if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
 							for (let i = 0; i < message.$unknowns.length; ++i)
@@ -2733,7 +2773,7 @@ export const ledgerline = $root.ledgerline = (() => {
 							_depth = 0;
 						if (_depth > $Reader.recursionLimit)
 							throw $Error("max depth exceeded");
-						let end, message, value;
+						let end, message;
 						if (length === $undefined)
 							end = reader.len;
 						else {
@@ -2756,28 +2796,22 @@ export const ledgerline = $root.ledgerline = (() => {
 							case 1: {
 									if (wireType !== 2)
 										break;
-									if ((value = reader.stringVerify()).length)
-										message.eq = value;
-									else
-										delete message.eq;
+									message.eq = reader.stringVerify();
+									message._eq = "eq";
 									continue;
 								}
 							case 2: {
 									if (wireType !== 2)
 										break;
-									if ((value = reader.stringVerify()).length)
-										message.gte = value;
-									else
-										delete message.gte;
+									message.gte = reader.stringVerify();
+									message._gte = "gte";
 									continue;
 								}
 							case 3: {
 									if (wireType !== 2)
 										break;
-									if ((value = reader.stringVerify()).length)
-										message.lte = value;
-									else
-										delete message.lte;
+									message.lte = reader.stringVerify();
+									message._lte = "lte";
 									continue;
 								}
 							}
@@ -2806,8 +2840,20 @@ export const ledgerline = $root.ledgerline = (() => {
 									this[keys[i]] = properties[keys[i]];
 					};
 					Source.prototype.account = "";
-					Source.prototype.atMost = "";
-					Source.prototype.keep = "";
+					Source.prototype.atMost = null;
+					Source.prototype.keep = null;
+					// OneOf field names bound to virtual getters and setters
+					let $oneOfFields;
+					// Virtual OneOf for proto3 optional field
+					$Object.defineProperty(Source.prototype, "_atMost", {
+						get: $util.oneOfGetter($oneOfFields = ["atMost"]),
+						set: $util.oneOfSetter($oneOfFields)
+					});
+					// Virtual OneOf for proto3 optional field
+					$Object.defineProperty(Source.prototype, "_keep", {
+						get: $util.oneOfGetter($oneOfFields = ["keep"]),
+						set: $util.oneOfSetter($oneOfFields)
+					});
 					Source.encode = function (message, writer, _depth) {
 						if (!writer)
 							writer = $Writer.create();
@@ -2817,9 +2863,9 @@ export const ledgerline = $root.ledgerline = (() => {
 							throw $Error("max depth exceeded");
 						if (message.account != null && $Object.hasOwnProperty.call(message, "account") && message.account !== "")
 							writer.uint32(10).string(message.account);
-						if (message.atMost != null && $Object.hasOwnProperty.call(message, "atMost") && message.atMost !== "")
+						if (message.atMost != null && $Object.hasOwnProperty.call(message, "atMost"))
 							writer.uint32(18).string(message.atMost);
-						if (message.keep != null && $Object.hasOwnProperty.call(message, "keep") && message.keep !== "")
+						if (message.keep != null && $Object.hasOwnProperty.call(message, "keep"))
 							writer.uint32(26).string(message.keep);
 						if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
 							for (let i = 0; i < message.$unknowns.length; ++i)
@@ -2865,19 +2911,15 @@ export const ledgerline = $root.ledgerline = (() => {
 							case 2: {
 									if (wireType !== 2)
 										break;
-									if ((value = reader.stringVerify()).length)
-										message.atMost = value;
-									else
-										delete message.atMost;
+									message.atMost = reader.stringVerify();
+									message._atMost = "atMost";
 									continue;
 								}
 							case 3: {
 									if (wireType !== 2)
 										break;
-									if ((value = reader.stringVerify()).length)
-										message.keep = value;
-									else
-										delete message.keep;
+									message.keep = reader.stringVerify();
+									message._keep = "keep";
 									continue;
 								}
 							}

@@ -13,15 +13,18 @@ import {
   COUNT_VALUE_MAX,
   type Field,
   type FieldValue,
+  type FieldValues,
   HOLD_EXPIRY_MS_MAX,
   isRequired,
   isSet,
   LEG_SOURCES_MAX,
+  limitsMoney,
   listed,
   NAME_BYTES_MAX,
   NO_LIMIT,
   numberedValues,
   protoName,
+  SOURCE_NAMES,
   withTypesFirst,
 } from './account-fields.ts';
 import { byOperation, OPERATION_FIELDS, OPERATIONS, type OperationKind } from './account-operations.ts';
@@ -29,6 +32,7 @@ import { checkedTime, isTagName, TAG_NAME_RULE, unzigzag } from './account-tags.
 import { GENERATED_KEY_BYTES, KEY_BYTES_MAX } from './codec-parts.ts';
 import type { WireKey } from './messages.ts';
 import { type ByteString, textOfBytes, type WireAccountOperation } from './messages-accounts.ts';
+import { liftsLimit } from './unset-values.ts';
 import { latin1, tag, unknownField, WIRE_BYTES, WIRE_VARINT, WireError, type WireReader } from './wire.ts';
 
 const GENERATED_TAG = tag(1, WIRE_BYTES);
@@ -73,6 +77,8 @@ class Occurrences {
   readonly #keyTags: (number | undefined)[] = [];
   /** The items of a list, the three members of bounds, or those of one source after another. */
   readonly #lists: (ByteString[] | undefined)[] = [];
+  /** The names of the members of bounds or sources that are present but empty, by their place. */
+  readonly emptyMembers = new Map<string, string>();
 
   constructor(layout: Layout, bytes: Uint8Array) {
     this.layout = layout;
@@ -123,7 +129,11 @@ class Occurrences {
     while (!reader.isAtEnd) {
       const memberTag = reader.varint();
       if (!MEMBER_TAGS.includes(memberTag)) throw unknownField(quoted(field), memberTag);
-      members[first + MEMBER_TAGS.indexOf(memberTag)] = latin1(checkUtf8(field, reader.view()));
+      const at = MEMBER_TAGS.indexOf(memberTag);
+      members[first + at] = latin1(checkUtf8(field, reader.view()));
+      const name = `${field.name}.${(field.type === 'bounds' ? BOUND_NAMES : SOURCE_NAMES)[at]}`;
+      if (members[first + at] === '') this.emptyMembers.set(`${first} ${name}`, name);
+      else this.emptyMembers.delete(`${first} ${name}`);
     }
   }
 
@@ -144,6 +154,11 @@ class Occurrences {
     return value === undefined || (type === 'enum' && value === 0) || (type !== 'key' && value === this.#ends[number]);
   }
 
+  /** Whether a string is present, but empty. */
+  isEmpty(field: Field): boolean {
+    return !isVarint(field) && this.#values[field.number] !== undefined && this.isAbsent(field);
+  }
+
   varint({ number }: Field): number {
     return this.#values[number] ?? 0;
   }
@@ -161,12 +176,22 @@ class Occurrences {
   }
 }
 
+interface ParseOptions {
+  readonly isLogged?: boolean;
+  /** Called with the name of an empty string that lifts a limit. It is parsed like an absent one. */
+  readonly onEmptyLimit?: (name: string) => void;
+}
+
 /**
  * Parses the operation in the range of `reader`. The last member of the oneof wins, and consecutive occurrences of one
  * member merge. Throws WireError, whose message names the `position` of the operation. With `isLogged`, an update may
  * have all settings of its account, whose `min` an earlier update can have left above its `max`.
  */
-export function parseAccountOperation(reader: WireReader, position: number, { isLogged = false } = {}): WireAccountOperation {
+export function parseAccountOperation(
+  reader: WireReader,
+  position: number,
+  { isLogged = false, onEmptyLimit }: ParseOptions = {},
+): WireAccountOperation {
   try {
     let found: Occurrences | undefined;
     while (!reader.isAtEnd) {
@@ -177,11 +202,20 @@ export function parseAccountOperation(reader: WireReader, position: number, { is
       found.merge(reader.field());
     }
     if (found === undefined) throw new WireError(`it is empty: set one of ${listed(Object.keys(OPERATION_FIELDS), 'and')}`);
-    return operationOf(found, { checksBounds: !isLogged || found.layout.kind !== 'update' });
+    const operation = operationOf(found, { checksBounds: !isLogged || found.layout.kind !== 'update' });
+    const empty = onEmptyLimit && findEmptyLimit(found, operation as FieldValues);
+    if (empty !== undefined) onEmptyLimit?.(empty);
+    return operation;
   } catch (cause) {
     if (cause instanceof WireError) throw new WireError(`account operation ${position}: ${cause.message}`);
     throw cause;
   }
+}
+
+function findEmptyLimit(found: Occurrences, operation: FieldValues): string | undefined {
+  const { kind, fields } = found.layout;
+  const [member] = found.emptyMembers.values();
+  return member ?? fields.find((field) => found.isEmpty(field) && limitsMoney(field) && liftsLimit(kind, field.name, operation))?.name;
 }
 
 function operationOf(found: Occurrences, { checksBounds }: { readonly checksBounds: boolean }): WireAccountOperation {

@@ -131,7 +131,7 @@ const OPEN: OperationDescription = {
       default: null,
       notBelow: 'min',
       doc: 'The highest allowed balance, including held credits. Default: `null`, which means no limit.',
-      protoDoc: 'A limit, or "none". Empty: none. It must not be below `min`.',
+      protoDoc: 'A limit, or "none". Absent: none. It must not be below `min`.',
       httpDoc: 'The highest allowed balance, or `none` for no limit. Default: `none`.',
     },
     metadata: {
@@ -231,7 +231,7 @@ const HOLD: OperationDescription = {
       type: 'duration',
       optional: true,
       doc: 'The lifetime of the hold in milliseconds, above 0, from the `timestamp` of the transaction. Default: it never expires.',
-      protoDoc: 'Counted from the timestamp of the transaction. At most 2^52. Absent: the hold never expires.',
+      protoDoc: 'Counted from the timestamp of the transaction: 1 to 2^52. Absent: the hold never expires.',
       httpDoc: 'The lifetime of the hold. Default: it never expires.',
     },
     expiresAt: {
@@ -257,7 +257,7 @@ const HOLD: OperationDescription = {
       type: 'amount',
       optional: true,
       doc: 'With `upTo`, the smallest amount to reserve. If the limits allow less, the hold is declined. Default: 1.',
-      protoDoc: 'Only with `up_to`, and at most `amount`. If the limits allow less, the hold is declined. Empty: 1.',
+      protoDoc: 'Only with `up_to`, and at most `amount`. If the limits allow less, the hold is declined. Absent: 1.',
     },
   },
   check: (values, quote) => checkAtLeast(values, quote, 1n),
@@ -279,7 +279,7 @@ const CAPTURE: OperationDescription = {
       type: 'amount',
       optional: true,
       doc: 'The amount to post, which may be zero. Default: the remaining amount of the hold.',
-      protoDoc: 'Empty: the remaining amount of the hold.',
+      protoDoc: 'Absent: the remaining amount of the hold.',
       httpDoc: null,
     },
     keepRest: {
@@ -324,7 +324,7 @@ const REVERSE: OperationDescription = {
   input: 'AccountReverse',
   doc: 'The reversal of all or part of an earlier transaction. By default, it returns whatever is left.',
   protoDoc:
-    'Posts the legs of a transaction in the opposite direction, last leg first. Without `amount`, `amounts` or `reinstate`, it returns whatever is left. An empty string or list is absent.',
+    'Posts the legs of a transaction in the opposite direction, last leg first. Without `amount`, `amounts` or `reinstate`, it returns whatever is left. An empty list is absent.',
   fields: {
     of: {
       number: 1,

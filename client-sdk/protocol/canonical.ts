@@ -29,6 +29,7 @@ import {
   type Writable,
   writeTransaction,
 } from './transaction.ts';
+import { emptyLimitDetail, findUnsetTime } from './unset-values.ts';
 import { bytesField, unknownField, WireError, WireReader } from './wire.ts';
 
 export interface TransactionLimits {
@@ -57,6 +58,8 @@ export interface CanonicalSubmission extends CanonicalTransaction {
   readonly annotations: WireAnnotations | undefined;
   /** The canonical encoding of `operations` and `annotations`. */
   readonly operationBytes: Uint8Array;
+  /** Why the leader must refuse the transaction if its key is unused. */
+  readonly mistake?: string;
 }
 
 /** Like `canonicalSubmission`, for a logged transaction. Throws WireError if it has account operations. */
@@ -74,7 +77,7 @@ export function canonicalSubmission(bytes: Uint8Array, limits: TransactionLimits
   const reader = new WireReader(bytes);
   if (reader.varint() !== TRANSACTION_TAG) throw new WireError('not a transaction');
   if (reader.fieldEnd() !== reader.end) throw new WireError('the length prefix of the transaction does not match its size');
-  const { fields, commitBefore, pipelining, operations, annotations } = readFields(reader, limits.locksMax);
+  const { fields, commitBefore, pipelining, operations, annotations, mistake: emptyLimit } = readFields(reader, limits.locksMax);
   let operationBytes = encodeAccountOperations(operations);
   if (annotations !== undefined) operationBytes = Buffer.concat([operationBytes, Buffer.from(encodeAnnotations(annotations), 'latin1')]);
   const body = bodyBytes(fields);
@@ -83,7 +86,8 @@ export function canonicalSubmission(bytes: Uint8Array, limits: TransactionLimits
     throw new TooLargeError(`the transaction has ${length} bytes, at most ${limits.transactionBytesMax} are allowed`);
   const target = Buffer.allocUnsafe(bytesField(body));
   writeTransaction(target, 0, { fields, body });
-  return { bytes: target, commitBefore, pipelining, operations, annotations, operationBytes };
+  const mistake = emptyLimit ?? findUnsetTime(operations, annotations);
+  return { bytes: target, commitBefore, pipelining, operations, annotations, operationBytes, ...(mistake && { mistake }) };
 }
 
 /** The last occurrence of a bytes field. Overwritten occurrences allocate nothing. */
@@ -109,6 +113,7 @@ class LastBytes {
 interface SubmittedFields extends Pick<CanonicalSubmission, 'commitBefore' | 'pipelining' | 'operations' | 'annotations'> {
   /** The fields that are logged. */
   readonly fields: Writable;
+  readonly mistake: string | undefined;
 }
 
 function readFields(reader: WireReader, locksMax: number): SubmittedFields {
@@ -119,6 +124,7 @@ function readFields(reader: WireReader, locksMax: number): SubmittedFields {
   const locks: WireLock[] = [];
   const deltas: WireDelta[] = [];
   const operations: WireAccountOperation[] = [];
+  let mistake: string | undefined;
   const annotations = new AnnotationsReader();
   let header = 0;
   let keyTag = 0;
@@ -145,14 +151,24 @@ function readFields(reader: WireReader, locksMax: number): SubmittedFields {
       deltas.push(readDelta(reader.field()));
     } else if (tag === ACCOUNT_OPERATION_TAG) {
       if (operations.length >= ACCOUNT_OPERATIONS_MAX) throw new WireError(`more than ${ACCOUNT_OPERATIONS_MAX} account operations`);
-      operations.push(parseAccountOperation(reader.field(), operations.length));
+      const onEmptyLimit = (name: string): void => {
+        mistake ??= emptyLimitDetail(operations.length, name);
+      };
+      operations.push(parseAccountOperation(reader.field(), operations.length, { onEmptyLimit }));
     } else if (!annotations.maybeRead(reader, tag)) throw unknownField('the transaction', tag);
   }
   if (keyTag === 0) throw new WireError('the key is missing');
   const kind = keyTag === NAMED_KEY_TAG ? 'named' : 'generated';
   const wireKey = { kind, bytes: key.bytesIn(reader) } as const;
   const fields = { type: type.bytesIn(reader), header, locks, key: wireKey, seen, data: data.bytesIn(reader), deltas };
-  const submitted = { fields, commitBefore, pipelining: pipelining?.finish(locks, seen), operations, annotations: annotations.finish() };
+  const submitted = {
+    fields,
+    commitBefore,
+    pipelining: pipelining?.finish(locks, seen),
+    operations,
+    annotations: annotations.finish(),
+    mistake,
+  };
   return withPackedLegs(submitted, packedLegs.bytesIn(reader));
 }
 

@@ -59,4 +59,5 @@ export * from './stream-tags.ts';
 export { decodeTailMessage, encodeTailRequest } from './tail-codec.ts';
 export * from './transaction.ts';
 export type { Denial } from './types/common.ts';
+export { isUnsetTime } from './unset-values.ts';
 export * from './wire.ts';

@@ -17,6 +17,7 @@ import {
   creationOffsetOf,
   encodeTransaction,
   isPackable,
+  isUnsetTime,
   latin1,
   loggedBodyBytes,
   maybeSkipTag,
@@ -67,6 +68,7 @@ interface ParsedAccounts {
   readonly operations: readonly WireAccountOperation[];
   readonly annotations: WireAnnotations | undefined;
   readonly hashed: HashedOperations;
+  readonly mistake?: string | undefined;
 }
 
 export type EnvelopeLimits = TransactionLimits;
@@ -193,6 +195,7 @@ function maybeParseLegs(
   const scanned = maybeScanLegs(reader, columns.legs);
   if (scanned === undefined || (fields.isTypeOmitted && scanned.legs === undefined)) return undefined;
   const { bytes, legs, range, restAt, restEnd, effectiveAt, tagsAt } = scanned;
+  if (isUnsetTime(effectiveAt)) return undefined;
   const otherBytes = loggedBodyBytes(fields) + restEnd - restAt;
   const mayExceed = bytesField(otherBytes + (range.endLeg - range.firstLeg) * CANONICAL_LEG_BYTES_MAX) > limits.transactionBytesMax;
   if (mayExceed && bytesField(otherBytes + (legs === undefined ? 0 : canonicalLegsBytes(legs))) > limits.transactionBytesMax)
@@ -212,7 +215,7 @@ function maybeParseLegs(
 }
 
 function parseAnyEncoding(submitted: Uint8Array, limits: EnvelopeLimits): Envelope {
-  const { bytes, commitBefore, pipelining, operations, annotations, operationBytes } = canonicalSubmission(submitted, limits);
+  const { bytes, commitBefore, pipelining, operations, annotations, operationBytes, mistake } = canonicalSubmission(submitted, limits);
   const fields = scanTransaction(bytes, limits.locksMax);
   if (operations.length === 0 && fields.type.startsWith(RESERVED_TYPE_PREFIX)) throw reservedType();
   if (operationBytes.length === 0) return withConditions(checkedEnvelope(fields, bytes, bytes), commitBefore, pipelining);
@@ -220,8 +223,10 @@ function parseAnyEncoding(submitted: Uint8Array, limits: EnvelopeLimits): Envelo
   const hashed = { bytes: whole, legs: undefined, restAt: bytes.length, restEnd: whole.length };
   // A transfer is logged in the same row, whichever encoding its client has used.
   const transfer =
-    isPackable(operations) && maybeParseLegs(fields, new WireReader(whole, bytes.length), new RequestColumns(whole, 1), limits);
-  return withConditions(transfer || accountEnvelope(fields, { operations, annotations, hashed }), commitBefore, pipelining);
+    mistake === undefined &&
+    isPackable(operations) &&
+    maybeParseLegs(fields, new WireReader(whole, bytes.length), new RequestColumns(whole, 1), limits);
+  return withConditions(transfer || accountEnvelope(fields, { operations, annotations, hashed, mistake }), commitBefore, pipelining);
 }
 
 /** Assigns the fields, because a spread of the envelope is several times slower. */
@@ -247,7 +252,7 @@ function checkAccountType(type: string): void {
 }
 
 /** A transaction for the general account rules. `fields` were scanned from `hashed.bytes`. */
-function accountEnvelope(fields: ScannedTransaction, { operations, annotations, hashed }: ParsedAccounts): Envelope {
+function accountEnvelope(fields: ScannedTransaction, { operations, annotations, hashed, mistake }: ParsedAccounts): Envelope {
   const { bytes } = hashed;
   checkAccountType(fields.type);
   checkCovered(fields, bytes);
@@ -257,6 +262,7 @@ function accountEnvelope(fields: ScannedTransaction, { operations, annotations, 
     annotations,
     keyBytes: bytes.subarray(fields.keyFrom, fields.keyTo),
     isPlain: isOneLeg && annotations === undefined && hasOnlyOperations(fields),
+    ...(mistake && { mistake }),
   };
   return Object.assign(envelopeOf(fields, bytes, copyLoggedFields(bytes, fields), hashed), { accounts });
 }

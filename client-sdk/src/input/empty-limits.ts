@@ -3,6 +3,7 @@
 
 import { BOUND_NAMES, type FieldValues, limitsMoney, SOURCE_NAMES } from '../../protocol/account-fields.ts';
 import { byOperation, OPERATION_FIELDS, type OperationKind } from '../../protocol/account-operations.ts';
+import { liftsLimit } from '../../protocol/unset-values.ts';
 import { refusedWrite } from './refused-write.ts';
 
 const LIMIT_FIELDS = byOperation((_, kind) => OPERATION_FIELDS[kind].filter(limitsMoney));
@@ -28,13 +29,6 @@ function findEmptyLimit(kind: OperationKind, input: object, operation: FieldValu
     if (member !== undefined) return `${name}.${member}`;
   }
   return undefined;
-}
-
-/** An account opens without an overdraft by default, an update keeps what it omits, and `from` replaces `sources`. */
-function liftsLimit(kind: OperationKind, name: string, { upTo, amount, amounts, reinstate }: FieldValues): boolean {
-  if (kind === 'update' || name === 'min' || name === 'sources') return false;
-  if (kind === 'reverse') return amount === undefined && amounts === undefined && !reinstate;
-  return name !== 'atLeast' || upTo === true;
 }
 
 function emptyMember(records: readonly object[], names: readonly string[]): string | undefined {
