@@ -55,7 +55,7 @@ export interface AccountRequest {
   /** The value date and the tags, if the request has either. */
   readonly annotations?: { readonly effectiveAt: number | undefined; readonly tags: EncodedTags } | undefined;
   caller?: Caller | undefined;
-  /** Why the request is INVALID unless its key is used: it has an empty limit or an unset time. Never set in a replay. */
+  /** Why the request is INVALID unless its key is used: an empty limit or an unset time. Never set in a replay. */
   readonly mistake?: string;
   /** The key as the client sent it, for the void that records a decline. */
   readonly keyBytes: Uint8Array;

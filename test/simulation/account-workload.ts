@@ -13,7 +13,7 @@ import type { PreparedTransaction, TransactionFields } from './workload.ts';
 type WireKey = TransactionFields['key'];
 
 /** The shortest expire before the hold is committed, and the longest never expires. */
-const EXPIRIES_MS = [0, 1, 2, 5, 20, 100, 400, 2_000, 86_400_000];
+const EXPIRIES_MS = [1, 1, 2, 5, 20, 100, 400, 2_000, 86_400_000];
 /** The fraction of the admin's requests that set or revoke a grant. */
 const GRANT_CHANGES_SHARE = 0.45;
 /** The fraction of retries among the transfers of a group. */

@@ -1,4 +1,4 @@
-// `ledgerline lookup` and `ledgerline resolve`: report whether the write with a key has taken effect, in one partition or in any.
+// `ledgerline lookup` and `ledgerline resolve`: report whether the write with a key has taken effect.
 
 import type { KeyCommit, KeyVoid } from '@ledgerline/client';
 import { keyJson } from '../../../rpc/formats/transaction-json.ts';

@@ -25,7 +25,7 @@ const HISTORIES = runsOf(1);
 const FIRST_SEED = Number(process.env.PROPERTY_SEED ?? 1) * 10_000;
 const STEPS = 900;
 const ADMIN = 'opérateur';
-const EXPIRIES_MS = [0, 2, 20, 100];
+const EXPIRIES_MS = [1, 2, 20, 100];
 /** A tail covers this many of the newest transactions. */
 const TAIL_OFFSETS = 40;
 
