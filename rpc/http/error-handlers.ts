@@ -18,8 +18,9 @@ declare module 'fastify' {
 }
 
 /** The request may be invalid, and may have matched no route. */
-function failedRequest({ method, headers, params, query, routeOptions, caller }: FastifyRequest): FailedRequest {
-  const { cursor, after, partition } = Object(query);
+function failedRequest({ method, headers, params, query, body, routeOptions, caller }: FastifyRequest): FailedRequest {
+  const inBody: unknown = Object(body).partition;
+  const { cursor, after, partition = Number.isInteger(inBody) ? inBody : undefined } = Object(query);
   const places: unknown[] = [headers['last-event-id'], cursor, after, Object(params).place];
   const isWrite = method !== 'GET' && method !== 'HEAD';
   return {

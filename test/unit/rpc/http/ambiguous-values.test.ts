@@ -66,6 +66,20 @@ test('a joined Idempotency-Key is refused with the key to resolve, and other key
     assert.equal((await api.post('/v1/transfers', key, payment('1'))).status, 200, key);
 });
 
+test('the hint of a joined key sends a scoped caller to the partition of its write', async (t) => {
+  await memory.ledger.accounts({ partition: 2 }).transfer({ key: 's:1, s:1', from: 'bank', to: 'shop', amount: 1n });
+  const scoped = await serveApi(memory, { authenticate: () => ({ name: 'cards', role: 'scoped' }) });
+  t.after(scoped.close);
+  for (const [query, body] of [
+    ['?partition=2', payment('1')],
+    ['', payment('1, "partition": 2')],
+  ]) {
+    const { hint } = (await scoped.post(`/v1/transfers${query}`, 's:1, s:1', body)).json;
+    const [, route = ''] = /`POST (\S+)`/.exec(hint) ?? [];
+    assert.equal((await scoped.send('POST', route)).json.kind, 'committed', hint);
+  }
+});
+
 test('an unencoded + in a key covers both readings, and an encoded character only its own', async () => {
   const resolve = async (key: string) => (await api.send('POST', `/v1/keys/-/resolve?key=${key}`)).json.kind;
   for (const [key, query] of [
