@@ -10,7 +10,9 @@ import { isKeyHandle } from '../input/keys.ts';
 import { refusedWrite } from '../input/refused-write.ts';
 
 const CHOOSE = 'choose a partition with `ledger.accounts({ partition })`';
-const PARTLY_REVOKED = 'the caller may still have its grant in some partitions: repeat the call with the same key';
+const PARTLY_REVOKED = 'the caller may still have its grant in some partitions';
+/** With these, the key can never revoke the grant in that partition. */
+const USED_KEY_CODES: readonly string[] = ['KEY_REUSED', 'VOID', 'ALREADY_PAID'];
 
 type Overrides = Pick<
   Accounts,
@@ -73,9 +75,9 @@ export function defaultPartitionMethods({ partitions, deferWrite }: DefaultParti
       const failure = results.find((result) => result.status === 'rejected');
       if (failure === undefined && receipt !== undefined) return receipt;
       const error: unknown = failure?.reason;
-      throw receipt !== undefined && LedgerlineError.is(error) && error.key !== undefined
-        ? asUnknown(error, error.key, PARTLY_REVOKED)
-        : error;
+      if (receipt === undefined || !LedgerlineError.is(error) || error.key === undefined) throw error;
+      const next = USED_KEY_CODES.includes(error.code) ? 'a new key, and without `replaces`' : 'the same key';
+      throw asUnknown(error, error.key, `${PARTLY_REVOKED}: repeat the call with ${next}`);
     },
   };
 }

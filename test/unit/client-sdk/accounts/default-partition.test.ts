@@ -67,7 +67,9 @@ test('`revoke` covers all partitions, and reports one that fails', async (t) => 
   await accounts.revoke({ key: 'revoke', name: 'cards' });
   assert.deepEqual([await first.grants(), await last.grants()], [[], []]);
   await last.grant({ ...GRANT, key: 'taken' });
-  await assert.rejects(accounts.revoke({ key: 'taken', name: 'cards' }), { code: 'KEY_REUSED', outcome: 'unknown' });
+  await assert.rejects(accounts.revoke({ key: 'taken', name: 'cards' }), { code: 'KEY_REUSED', outcome: 'unknown', hint: /new key/ });
+  await accounts.revoke({ key: 'new', name: 'cards' });
+  assert.deepEqual(await last.grants(), []);
 });
 
 test('a scoped caller with a grant only in partition 1 needs no choice', async (t) => {
