@@ -40,7 +40,7 @@ export function refusalOf(error: unknown): Refusal | undefined {
 /** `resolve` is how the caller's interface resolves the key, as in "call `resolve(error.key)`". */
 export function refusedWriteHint({ subject, advice }: Refusal, resolve = 'call `resolve(error.key)`'): string {
   if (subject === 'request')
-    return `${advice}, and keep the key and its partition, because an earlier attempt may have committed. KEY_REUSED then means that it has: do not send it again under another key`;
+    return `${advice}, and keep the key and its partition, because an earlier attempt may have committed. KEY_REUSED without \`declined\` then means that it has: check what it did, and do not send it again under another key`;
   return `this key may already have paid, so first ${resolve}, and do the same for any other attempt of this payment. If every result is \`void\`, ${advice}. If one is \`committed\`, that transaction may be this payment: use another key only if your records prove that it is not`;
 }
 

@@ -87,3 +87,12 @@ test('a retry of `transact` gets its stored result, even if the function now has
     ledger.transact({ type: 'test', key: 'key' }, (decision) => void decision.capture({ hold: 'hold', amount }));
   assert.deepEqual([(await capture(1n)).receipt?.duplicate, (await capture(undefined)).receipt?.duplicate], [false, true]);
 });
+
+test('the hint of a refusal does not take an earlier decline for a payment', async (t) => {
+  const { accounts } = await bankOf(t);
+  const capture = { key: 'key', hold: 'missing' };
+  await assert.rejects(accounts.capture(capture), { code: 'DECLINED' });
+  await assert.rejects(accounts.capture({ ...capture, amount: undefined }), { outcome: 'unknown', hint: /KEY_REUSED without `declined`/ });
+  const { code, declined } = await accounts.capture({ ...capture, amount: 1n }).catch((error) => error);
+  assert.deepEqual([code, declined?.reason], ['KEY_REUSED', 'UNKNOWN_HOLD']);
+});
