@@ -242,7 +242,7 @@ const EXTRAS: readonly Extras[] = [
   { key: { kind: 'named', bytes: Buffer.from('réused') } },
   { key: { kind: 'generated', bytes: Buffer.alloc(16) } },
   { annotations: { effectiveAt: undefined, tags: TAGS } },
-  { annotations: { effectiveAt: -62_135_596_800_000, tags: TAGS } },
+  { annotations: { effectiveAt: -62_135_510_400_000, tags: TAGS } },
   { annotations: { effectiveAt: 0, tags: '' } },
   { caller: { name: 'checkout', via: '' } },
   { caller: { name: byteStringOf('café'), via: byteStringOf('pörtal') } },
