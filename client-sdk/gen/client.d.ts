@@ -1934,6 +1934,7 @@ export namespace ledgerline {
 				retention: ledgerline.client.v1.Retention;
 				hasPreservedLog: boolean;
 				ancestry: ledgerline.client.v1.Ancestor[];
+				isDrill: boolean;
 				static encode(message: ledgerline.client.v1.DescribeResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 				static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.DescribeResponse & ledgerline.client.v1.DescribeResponse.$Shape;
 			}
@@ -1957,6 +1958,7 @@ export namespace ledgerline {
 					retention?: ledgerline.client.v1.Retention.$Properties;
 					hasPreservedLog?: boolean;
 					ancestry?: ledgerline.client.v1.Ancestor.$Properties[];
+					isDrill?: boolean;
 					$unknowns?: Uint8Array[];
 				}
 				type $Shape = ledgerline.client.v1.DescribeResponse.$Properties;

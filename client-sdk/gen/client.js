@@ -9309,6 +9309,7 @@ export const ledgerline = $root.ledgerline = (() => {
 				DescribeResponse.prototype.retention = null;
 				DescribeResponse.prototype.hasPreservedLog = false;
 				DescribeResponse.prototype.ancestry = $util.emptyArray;
+				DescribeResponse.prototype.isDrill = false;
 				DescribeResponse.encode = function (message, writer, _depth) {
 					if (!writer)
 						writer = $Writer.create();
@@ -9358,6 +9359,8 @@ export const ledgerline = $root.ledgerline = (() => {
 					if (message.ancestry != null && message.ancestry.length)
 						for (let i = 0; i < message.ancestry.length; ++i)
 							$root.ledgerline.client.v1.Ancestor.encode(message.ancestry[i], writer.uint32(402).fork(), _depth + 1).ldelim();
+					if (message.isDrill != null && $Object.hasOwnProperty.call(message, "isDrill") && message.isDrill !== false)
+						writer.uint32(408).bool(message.isDrill);
 					if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
 						for (let i = 0; i < message.$unknowns.length; ++i)
 							writer.raw(message.$unknowns[i]);
@@ -9532,6 +9535,15 @@ export const ledgerline = $root.ledgerline = (() => {
 								if (!(message.ancestry && message.ancestry.length))
 									message.ancestry = [];
 								message.ancestry.push($root.ledgerline.client.v1.Ancestor.decode(reader, reader.size(), $undefined, _depth + 1));
+								continue;
+							}
+						case 51: {
+								if (wireType !== 0)
+									break;
+								if (value = reader.bool())
+									message.isDrill = value;
+								else
+									delete message.isDrill;
 								continue;
 							}
 						}

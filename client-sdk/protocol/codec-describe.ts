@@ -116,6 +116,7 @@ const description = response({
   retention: omitted(optional(message({ keep: string, limit: uint64 }))),
   hasPreservedLog: omitted(nonDefault(bool)),
   ancestry: omitted(nonDefault(repeated(ancestor))),
+  isDrill: omitted(nonDefault(bool)),
   expiringClients: omitted(nonDefault(repeated(message({ name: string, expiresAt: uint64 })))),
 });
 export interface DescribeResponse extends ValueOf<typeof description> {

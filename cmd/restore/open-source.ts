@@ -10,6 +10,7 @@ import type { HistorySource } from '../../log/backup/history-source.ts';
 import { type BackupSource, checkBackupFile, readBackupEntries } from '../../log/backup/reading.ts';
 import type { ArchiveAccess, ArchiveSource } from '../../log/identity/archive-source-file.ts';
 import { parseSnapshotName } from '../../log/snapshots/snapshot-format.ts';
+import { usageError } from '../shared/exit.ts';
 import { asCommandError } from '../shared/log-errors.ts';
 import { checkTarget } from './data-directory.ts';
 import { lastOffsetsOf } from './fence.ts';
@@ -23,7 +24,7 @@ import { unevenPartitionsWarning } from './source/backup-generations.ts';
 import { bytesOf, openBackup, unfinishedSaveWarning, withProgress } from './source/backup-open.ts';
 import { type SourcePlan, transactionsOf } from './source/source-plan.ts';
 
-type Request = Pick<RestoreRequest, 'source' | 'options' | 'target'>;
+type Request = Pick<RestoreRequest, 'source' | 'options' | 'target' | 'isDrill'>;
 
 export interface Source {
   /** The size of a backup. That of an archive's log is known only once it has been read. */
@@ -61,9 +62,20 @@ export async function withSource<T>(request: Request, output: NodeContext, body:
   return body(await backupSource(source.directory, request, output));
 }
 
-async function backupSource(directory: string, { options, target }: Request, output: NodeContext): Promise<Source> {
+/** A recovery from a drill would make its rehearsed payments real, and would fence the drill instead of the ledger. */
+function checkKind({ isDrill }: Request, location: string, source: { readonly isDrill?: true }): void {
+  if (isDrill || !source.isDrill) return;
+  throw usageError(
+    `${location} belongs to a drill, whose transactions may never have happened`,
+    'nothing was changed; recover from the archive or a backup of the ledger itself, such as the source of that drill',
+  );
+}
+
+async function backupSource(directory: string, request: Request, output: NodeContext): Promise<Source> {
+  const { options, target } = request;
   const { config } = output;
   const backup = await openBackup(directory);
+  checkKind(request, backup.path, backup.manifest);
   const { cluster, partitions, limits, archive, ownArchive } = backup.manifest;
   if ((archive ?? ownArchive) === undefined) checkNoArchiveFlags(directory, options);
   checkFlagsFor(backup.manifest, { options, config });
@@ -108,6 +120,7 @@ function withArchiveSource<T>(
   const access = accessOf(location, request.options, config.archive, config.history);
   return withArchive(access, output, async (archive) => {
     const { identity, url } = archive;
+    checkKind(request, url, identity);
     checkTarget(config, { ...identity, location: url });
     const targets = archiveTargetsOf(request.target, identity.partitions);
     const settings = await effectiveSettings(access.settings, env);

@@ -42,6 +42,8 @@ export interface ArchiveIdentity {
   readonly ancestry?: Ancestry;
   /** The cluster's `archive.url` at the creation, or `NO_ARCHIVE`. Its nodes read no mark in a copy or a backup. */
   readonly ownArchive?: string;
+  /** The cluster is a drill, so no recovery may continue its history. */
+  readonly isDrill?: true;
 }
 
 /** What the first bytes of a chunk reveal. */

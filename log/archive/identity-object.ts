@@ -28,13 +28,15 @@ export const IDENTITY_NAME = 'archive.json';
 export const IDENTITY_BYTES_MAX = 8 * 1024 * 1024;
 const FORMAT = 'ledgerline archive';
 const VERSION = 1;
+/** The version for the archive of a drill. Earlier releases would restore it as a ledger, and refuse it. */
+const DRILL_VERSION = 2;
 
 type Json = Record<string, unknown>;
 
 export function encodeIdentity(identity: ArchiveIdentity, key: Uint8Array | undefined): Uint8Array {
   let body: Json = {
     format: FORMAT,
-    version: VERSION,
+    version: identity.isDrill ? DRILL_VERSION : VERSION,
     cluster: identity.cluster,
     partitions: identity.partitions,
     limits: limitsJson(identity.limits),
@@ -66,7 +68,8 @@ export function decodeIdentity(
     if (body.format !== FORMAT) throw new TypeError('it does not describe a Ledgerline archive');
     if (checksum !== sha256(JSON.stringify(body))) throw new TypeError('it does not match its checksum');
     const version = integerAt(body, 'version');
-    if (version !== VERSION) throw objectTooNew(url, `it has format ${version}, this version supports ${VERSION}`);
+    if (version !== VERSION && version !== DRILL_VERSION)
+      throw objectTooNew(url, `it has format ${version}, this version supports up to ${DRILL_VERSION}`);
     checkKey(body, { key, url });
     return identityOf(body);
   } catch (error) {
@@ -117,5 +120,6 @@ function identityOf(body: Json): ArchiveIdentity {
     earlier,
     ...ancestryField(ancestryIn(body, partitions)),
     ...(body.ownArchive !== undefined && { ownArchive: stringAt(body, 'ownArchive', /^./) }),
+    ...(body.version === DRILL_VERSION && { isDrill: true }),
   };
 }

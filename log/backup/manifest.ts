@@ -17,6 +17,8 @@ import { isInherited } from './archive-link.ts';
 
 export const MANIFEST_FILE = 'manifest.json';
 const FORMAT = 'ledgerline backup';
+/** The format for the backup of a drill. Earlier releases would restore it as a ledger, and refuse it. */
+const DRILL_FORMAT = 'ledgerline drill backup';
 /** The version that is hashed into the history digest. It is fixed, so the digest is the same in every format. */
 const HISTORY_VERSION = 1;
 /** A terabyte in 64 MiB segments needs a manifest of about 4 MiB. */
@@ -97,6 +99,8 @@ export interface BackupManifest extends History {
   readonly ancestry?: Ancestry;
   /** The archive in which a restore marks the cluster as replaced. The backup does not depend on it. */
   readonly ownArchive?: ArchiveSource;
+  /** The saved cluster is a drill, so no recovery may continue its history. */
+  readonly isDrill?: true;
 }
 
 /** The digest of a history, as 64 hexadecimal digits. A restored cluster records it as its origin. */
@@ -134,7 +138,7 @@ export async function readManifest(disk: Disk, directory: string, name = MANIFES
     throw damaged(file, error);
   }
   if (body.format === DATA_DIRECTORY_FORMAT) return undefined;
-  if (body.format !== FORMAT || !isClusterFormat(body.version)) {
+  if ((body.format !== FORMAT && body.format !== DRILL_FORMAT) || !isClusterFormat(body.version)) {
     throw unknownVersion(`the manifest has format ${JSON.stringify(body.version)}, this version supports up to ${NEWEST_CLUSTER_FORMAT}`, {
       file,
     });
@@ -158,7 +162,7 @@ function damaged(file: string, error: unknown): LogError {
 function manifestJson(manifest: BackupManifest): Record<string, unknown> {
   const { savedAt, cluster, limits, data, partitions, archive } = manifest;
   return {
-    format: FORMAT,
+    format: manifest.isDrill ? DRILL_FORMAT : FORMAT,
     version: manifest.clusterFormat,
     digest: historyDigest(manifest),
     savedAt: new Date(savedAt).toISOString(),
@@ -195,6 +199,7 @@ function manifestOf(body: Record<string, unknown>, clusterFormat: ClusterFormat)
     ...(archive === undefined ? {} : { archive: archiveSourceOf(recordOf(archive)) }),
     ...ancestryField(ancestryIn(body, listOf(body.partitions).length)),
     ...(body.ownArchive === undefined ? {} : { ownArchive: archiveSourceOf(recordOf(body.ownArchive)) }),
+    ...(body.format === DRILL_FORMAT && { isDrill: true }),
   };
   const inOrder = manifest.partitions.every(({ partition }, at) => partition === at + 1);
   if (!inOrder || manifest.partitions.length === 0) throw new TypeError('its partitions are not numbered consecutively from 1');

@@ -84,6 +84,7 @@ export async function surveyDirectories(directories: readonly SalvagedDirectory[
   return {
     source: {
       ...sourceOf(first, found, options),
+      ...(directories.some(isOfDrill) && { isDrill: true }),
       format: async () => highestFormat(...directories.map(({ format }) => format)),
       ancestry: async () => mergeAncestries(await Promise.all(directories.map((directory) => directory.ancestry()))),
     },
@@ -339,6 +340,10 @@ function intersectsEveryQuorum({ voters, outgoing }: Membership, whole: readonly
 
 function isAcknowledgedEarly({ origin }: SalvagedDirectory): boolean {
   return origin.kind === 'node' && origin.genesis.acknowledge === 'received';
+}
+
+function isOfDrill({ origin }: SalvagedDirectory): boolean {
+  return (origin.kind === 'node' ? origin.genesis.drill : origin.manifest.isDrill) === true;
 }
 
 function sourceOf(

@@ -57,6 +57,7 @@ export interface ClusterSource extends SnapshotSource {
   readonly cluster: string;
   readonly limits: ClusterLimits;
   readonly partitions: number;
+  readonly isDrill?: true;
   /** The offset and index that the save must reach. They cover at least everything acknowledged before the call. */
   goal(partition: number): Promise<SaveGoal>;
   /** Yields the entries from `from` that some node has applied, possibly none. Rejects with `CompactedError`. */
@@ -230,6 +231,7 @@ async function fillGeneration(options: SaveOptions, { data, previous, goals }: G
       ...(archive && { archive }),
       ...ancestryField(mergeAncestries([previous?.ancestry, await source.ancestry?.()])),
       ...(ownArchive && { ownArchive }),
+      ...(source.isDrill && { isDrill: source.isDrill }),
     };
     return { manifest, isComplete };
   } finally {

@@ -72,6 +72,7 @@ export function describe(
     limits,
     partitions: descriptions,
     acknowledge,
+    ...(node.genesis.drill && { isDrill: true }),
     clocks: node.clocks(),
     ...state,
     clusterFormatMax: NEWEST_CLUSTER_FORMAT,

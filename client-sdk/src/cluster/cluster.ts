@@ -80,6 +80,7 @@ export class Cluster {
   #partitions = 0;
   #limits: ClusterLimits | undefined;
   #ancestry: readonly Ancestor[] = [];
+  #isDrill = false;
   #lastFailure: unknown;
   #isClosed = false;
   #refreshing: Timer | undefined;
@@ -130,6 +131,10 @@ export class Cluster {
   /** `undefined` before the first contact. */
   get limits(): ClusterLimits | undefined {
     return this.#limits;
+  }
+
+  get isDrill(): boolean {
+    return this.#isDrill;
   }
 
   /** Empty until a node has reported it. */
@@ -230,6 +235,7 @@ export class Cluster {
   #learnDescription(description: DescribeResponse, node: string): void {
     this.#limits = description.limits;
     this.#ancestry = description.ancestry ?? this.#ancestry;
+    this.#isDrill = description.isDrill === true;
     this.#partitions = description.partitions.length;
     const first = description.partitions.find(({ partition }) => partition === 1);
     this.#routes.learnMembers(description.members, first?.appliedIndex ?? 0);

@@ -7,6 +7,9 @@ import { shown } from '../input/arguments.ts';
 const RECONCILE_KEY = 'ledgerline-reconcile';
 const DRILL_KEY = 'ledgerline-drill';
 
+/** The hidden property of a client behind `isOnDrill`. */
+export const IS_DRILL = Symbol.for('ledgerline.isDrill');
+
 /** Makes a gRPC client attach the key to every call and stream. */
 function withKey(options: ClientOptions, key: string): ClientOptions {
   const attach: Interceptor = (callOptions, nextCall) =>
@@ -32,6 +35,11 @@ export function withDrill(options: ClientOptions, { isDrill }: { readonly isDril
 /** Whether a call asks for the exemption from the pause. */
 export function readReconcile(metadata: Metadata): boolean {
   return metadata.get(RECONCILE_KEY).includes('true');
+}
+
+/** Whether the nodes report a drill. The URL does not prove that, because earlier releases ignore its metadata. */
+export function isOnDrill(ledger: { readonly cluster: string }): boolean {
+  return Reflect.get(ledger, IS_DRILL) === true;
 }
 
 /** Whether a call asks for a drill. */

@@ -9,7 +9,7 @@ import {
   type LogEntry,
   type NodeStatus,
 } from '@ledgerline/client';
-import { ancestryOf } from '@ledgerline/client/internal';
+import { ancestryOf, isOnDrill } from '@ledgerline/client/internal';
 import type { PartitionRange } from '../../../log/backup/manifest.ts';
 import { type ClusterSource, CompactedError, type SaveGoal } from '../../../log/backup/saving.ts';
 import type { LocalLogs, NewestSnapshot } from '../../../log/backup/starting-snapshot.ts';
@@ -40,6 +40,7 @@ export function clusterSource(client: ClusterContext, options: { readonly takeSn
     cluster: ledger.cluster,
     limits: ledger.limits,
     partitions: ledger.partitions,
+    ...(isOnDrill(ledger) && { isDrill: true }),
     goal,
     async localFirstIndex(partition) {
       // One status serves all partitions, because each request waits for unreachable nodes.

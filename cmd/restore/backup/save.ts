@@ -51,7 +51,8 @@ function saveToArchive(access: ArchiveAccess, cluster: ClusterSource, client: Cl
       throw new CommandError(message, { code: 'STORE', hint });
     }
     const ownArchive = (status && archiveUrlOf(status)) ?? NO_ARCHIVE;
-    const identity = { cluster: source.cluster, partitions: source.partitions, limits: source.limits, earlier: [], ownArchive };
+    const kind = source.isDrill && { isDrill: source.isDrill };
+    const identity = { cluster: source.cluster, partitions: source.partitions, limits: source.limits, earlier: [], ownArchive, ...kind };
     const archive = await createArchive(store, { ...identity, ...ancestryField(await source.ancestry?.()) }, { key });
     const { result: saved, added } = await withReporter(source, client, (onEvent) =>
       saveArchive(archive, { source, pause: () => delay(PAUSE_MS, undefined, { signal }), onEvent }),

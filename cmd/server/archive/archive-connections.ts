@@ -103,11 +103,10 @@ export class ArchiveConnections {
         create: async (others) => {
           if (this.#options.mayPeerKnowEarlier()) this.#checkMayCreate();
           const earlier = await this.#links(context, others);
-          return createArchive(
-            await store(),
-            { cluster, partitions, limits, earlier, ownArchive: config.settings.url, ...ancestryField(this.#options.ancestry?.()) },
-            { key },
-          );
+          const { genesis, ancestry } = this.#options;
+          const identity = { cluster, partitions, limits, earlier, ownArchive: config.settings.url };
+          const kind = genesis.drill && { isDrill: genesis.drill };
+          return createArchive(await store(), { ...identity, ...kind, ...ancestryField(ancestry?.()) }, { key });
         },
       });
       // A follower rarely uploads, so a rolling restart would otherwise spread read-only credentials to every node.

@@ -75,6 +75,7 @@ export async function stageArchive(archive: Archive, options: StagingOptions): P
     data: DATA,
     partitions: described,
     ...ancestryField(archive.identity.ancestry),
+    ...(archive.identity.isDrill && { isDrill: archive.identity.isDrill }),
   };
   return { directory: await SalvagedDirectory.ofBackup({ disk, path, manifest }, archive.url, goal), partitions };
 }

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
+import { pathToFileURL } from 'node:url';
 import { credentials, Client as GrpcClient, type ServiceError } from '@grpc/grpc-js';
 import { Ledgerline } from '@ledgerline/client';
 import { ledgerService } from '@ledgerline/client/internal';
@@ -70,6 +71,42 @@ test('a drill is paused, and serves only its own clients, also after it has resu
   const stream = plain.makeBidiStreamRequest(ledgerService.submit.path, same, same);
   stream.resume().write(Buffer.from([0x0a, 4, 0x10, 1, 0x18, 1]));
   assert.match((await new Promise<ServiceError>((done) => stream.on('error', done))).details, ONLY_DRILL_CLIENTS.message);
+});
+
+test('no copy of a drill can replace the ledger, so that rehearsed payments never become real', async (context) => {
+  const directory = await temporaryDirectory(context);
+  const urlOf = (name: string) => pathToFileURL(join(directory, name)).href;
+  const { drill, backup, restore, url } = await siteOf(context, { archive: { url: urlOf('own') } });
+  await restore('--drill');
+  drill.startNode('n1');
+  await using ledger = await Ledgerline.connect(url, LIMITS);
+  await commandInProcess(['reconcile', backup], { url });
+  assert.equal((await commandInProcess(['resume'], { url })).code, 0);
+  await ledger.submit({ type: 'payment', data: '', key: 'rehearsal' });
+  const saves: [target: string, source?: string][] = [
+    [join(directory, 'live')],
+    [urlOf('saved')],
+    [join(directory, 'of-data'), drill.dataDirectory('n1')],
+    [join(directory, 'of-backup'), join(directory, 'live')],
+    [join(directory, 'of-archive'), urlOf('saved')],
+  ];
+  for (const [target, source] of saves) {
+    if (source !== undefined) await drill.stop();
+    const { code, err } = await commandInProcess(['backup', 'save', target, ...(source ? ['--from-data', source] : [])], { url });
+    assert.equal(code, 0, err);
+  }
+
+  const next = await DevCluster.prepare({ nodes: 1, partitions: 1, basePort: 0, directory: join(directory, 'next') });
+  context.after(() => next.stop('SIGKILL'));
+  const released = needs('the release history') ? undefined : await releasedVersion(LAST_RELEASE);
+  for (const copy of [urlOf('own'), ...saves.map(([target]) => target)]) {
+    const words = ['restore', copy, '--config', next.configFile('n1')];
+    const { code, err } = await commandInProcess([...words, '--replace']);
+    assert.deepEqual([code, existsSync(next.dataDirectory('n1'))], [2, false], `${copy}: ${err}`);
+    assert.match(err, /belongs to a drill/);
+    assert.equal((await commandInProcess([...words, '--drill', '--dry-run'])).code, 0, copy);
+    if (released !== undefined) assert.match((await runProgram(released.main, ...words)).text, /VERSION/, copy);
+  }
 });
 
 test('a drill whose genesis lacks the record keeps serving the URL of its installation', async (context) => {

@@ -122,7 +122,7 @@ test('later versions are reported as such, not as corruption', async () => {
   await refused(decrypted(object), 'VERSION');
   const { info } = await snapshotAt(at(ENTRIES, 3));
   assert.throws(() => decodeDescription(newer(encodeDescription(info, CLUSTER)), LOCATION), { code: 'VERSION' });
-  assert.throws(() => decodeIdentity(editedIdentity(KEY, { version: 2 }), LOCATION), { code: 'VERSION' });
+  assert.throws(() => decodeIdentity(editedIdentity(KEY, { version: 3 }), LOCATION), { code: 'VERSION' });
 });
 
 test('encryption round-trips on both sides of each block boundary, with a new salt each time', async () => {

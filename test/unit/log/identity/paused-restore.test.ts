@@ -1,9 +1,12 @@
 // The marker and the genesis of a paused restore and of a drill keep their format.
 import assert from 'node:assert/strict';
+import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { test } from 'node:test';
 import { isResumeKey, resumeKeyOf } from '#model/pause.js';
 import { parseGenesis } from '../../../../consensus/ports/genesis.ts';
+import { decodeIdentity } from '../../../../log/archive/identity-object.ts';
+import { readManifest } from '../../../../log/backup/manifest.ts';
 import { nodeDisk } from '../../../../log/disk/node-disk.ts';
 import { RESTORED_FROM_FILE, readOrigin } from '../../../../log/identity/backup-markers-file.ts';
 import { clusterIdOf, readGenesis } from '../../../../log/identity/genesis-file.ts';
@@ -27,6 +30,12 @@ test('the files of a drill are read as a paused drill', async () => {
   assert.equal(parseGenesis(text, clusterIdOf).drill, true);
   for (const invalid of [text.replace('"drill":true', '"drill":false'), text.replace('"paused":true,', '')])
     assert.throws(() => parseGenesis(invalid, clusterIdOf), /drill must be absent/);
+});
+
+test('the manifest and the archive of a drill are read as those of a drill', async () => {
+  const fixture = resolve('test/fixtures/drill-3');
+  assert.equal((await readManifest(nodeDisk(), fixture))?.isDrill, true);
+  assert.equal(decodeIdentity(await readFile(`${fixture}/archive.json`), { key: undefined, url: fixture }).isDrill, true);
 });
 
 test('the resume key has half of the cluster id', () => {
