@@ -22,6 +22,7 @@ import { anonymousCaller, authenticate } from './authentication.ts';
 import { ClientPool } from './client-pool.ts';
 import { addConsoleFiles } from './console-files.ts';
 import { ContactMonitor } from './contact-monitor.ts';
+import { requireDrillPath, withoutDrillPath } from './drill-path.ts';
 import { gatewayAudit } from './gateway-log.ts';
 import { addMetrics } from './gateway-metrics.ts';
 import { addGuards } from './guards.ts';
@@ -185,7 +186,9 @@ function createApp(parts: Parts): FastifyInstance {
     if (issuers?.file.hasFault) return 'ISSUERS';
     return tokens?.file.hasFault ? 'TOKENS' : readiness.state();
   };
+  const { isDrill } = parseTarget(settings.cluster.url);
   const app = createApi(context, {
+    ...(isDrill && { rewriteUrl: withoutDrillPath }),
     ...(https === undefined
       ? { http: httpOptions }
       : { https: { ...https.serverOptions, ...httpOptions, handshakeTimeout: limits.headerTimeoutMs } }),
@@ -198,6 +201,7 @@ function createApp(parts: Parts): FastifyInstance {
     childLoggerFactory: (logger) => logger,
     extend: (server, usage) => {
       addGuards(server, { hosts, scheme, limits, authenticate: context.authenticate, credentials, log, audit });
+      if (isDrill) requireDrillPath(server);
       if (issuers !== undefined && settings.auditFile !== undefined) auditWrites(server, audit);
       addMetrics(server, async () => ({
         isReady: (await state()) === 'READY',

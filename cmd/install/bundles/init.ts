@@ -91,7 +91,7 @@ export async function initSite(args: {
   ].join('\n');
   if (site.restore?.drill)
     notes.push(
-      'This is a drill: it marks nothing, starts no mirror, webhook or publisher, and serves only clients whose URL has ?drill=true',
+      'This is a drill: it marks nothing, starts no mirror, webhook or publisher, and serves only clients whose URL has ?drill=true, or /drill for HTTP',
     );
   notes.push(...unknownStarts(starts, startingNow));
   if (before.cluster !== undefined && !before.isDrill) notes.push(...notesOn(site, before.cluster));

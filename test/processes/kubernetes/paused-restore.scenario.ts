@@ -71,7 +71,7 @@ async function resubmit(keys: readonly string[], files: typeof tls): Promise<voi
   try {
     for (const lost of keys) {
       const headers = { 'content-type': 'application/json', 'idempotency-key': lost };
-      const response = await fetch(`https://drill-reconcile.${ns.name}.svc:7400/v1/transfers`, {
+      const response = await fetch(`https://drill-reconcile.${ns.name}.svc:7400/drill/v1/transfers`, {
         dispatcher,
         method: 'POST',
         headers,

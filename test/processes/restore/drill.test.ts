@@ -9,6 +9,7 @@ import { Ledgerline } from '@ledgerline/client';
 import { ledgerService } from '@ledgerline/client/internal';
 import { DevCluster, type DevClusterOptions } from '../../../cmd/testkit/dev-cluster.ts';
 import { liftDrill } from '../../support/drill.ts';
+import { startGateway } from '../../support/gateway.ts';
 import { needs } from '../../support/prerequisites.ts';
 import { commandInProcess, commandsOf, READY_MS, startCluster, temporaryDirectory } from '../../support/processes.ts';
 import { LAST_RELEASE, releasedVersion } from '../../support/released.ts';
@@ -71,6 +72,31 @@ test('a drill is paused, and serves only its own clients, also after it has resu
   const stream = plain.makeBidiStreamRequest(ledgerService.submit.path, same, same);
   stream.resume().write(Buffer.from([0x0a, 4, 0x10, 1, 0x18, 1]));
   assert.match((await new Promise<ServiceError>((done) => stream.on('error', done))).details, ONLY_DRILL_CLIENTS.message);
+});
+
+test('the gateway of a drill serves only its console, and the callers whose URL ends in /drill', async (context) => {
+  const { source, drill, backup, restore, url } = await siteOf(context);
+  await restore('--drill');
+  drill.startNode('n1');
+  await using ledger = await Ledgerline.connect(url, LIMITS);
+  await commandInProcess(['reconcile', backup], { url });
+  assert.equal((await commandInProcess(['resume'], { url })).code, 0);
+  const [ofDrill, ofSource] = await Promise.all([startGateway(context, url), startGateway(context, source.url)]);
+  const submit = (base: string) =>
+    fetch(`${base}/v1/transactions`, {
+      method: 'POST',
+      headers: { 'content-type': 'application/json', 'idempotency-key': 'order-1' },
+      body: JSON.stringify({ type: 'payment', data: 'x' }),
+    });
+  const before = await ledger.committedOffset();
+  const refused = await submit(ofDrill.http);
+  assert.deepEqual([refused.status, await ledger.committedOffset()], [503, before]);
+  assert.match(await refused.text(), /belongs to a drill.*"outcome":"unknown"/);
+  assert.equal((await fetch(`${ofDrill.http}/v1/status`)).status, 503);
+  assert.equal((await submit(`${ofSource.http}/drill`)).status, 404);
+  assert.equal((await submit(`${ofDrill.http}/drill`)).status, 200);
+  assert.equal((await fetch(`${ofDrill.http}/livez`)).status, 200);
+  assert.equal((await fetch(`${ofDrill.http}/v1/status`, { headers: { 'sec-fetch-site': 'same-origin' } })).status, 200);
 });
 
 test('no copy of a drill can replace the ledger, so that rehearsed payments never become real', async (context) => {
