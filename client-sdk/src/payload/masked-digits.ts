@@ -4,8 +4,8 @@ import { types } from 'node:util';
 import { firstDifference, hasHiddenState, isObject } from './schema-output.ts';
 import type { Parse } from './strip.ts';
 
-/** Twelve or more digits, which may be grouped. The shortest card numbers have twelve. */
-const LONG_NUMBER = /\d(?:[ .-]?\d){11,}/g;
+/** Twelve or more digits, which spaces, dashes or points may group. The shortest card numbers have twelve. */
+const LONG_NUMBER = /\d(?:(?:[\p{Zs}\p{Pd}]{0,3}|\.)\d){11,}/gu;
 /** UUIDs and digests contain such numbers by chance. */
 const RANDOM_ID = /\b[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}\b|\b(?=[\da-f]{2,}[a-f])[\da-f]{24,}\b/gi;
 /** These bound the trials of one payload. */
@@ -44,7 +44,7 @@ export function findMaskedDigits(stored: unknown, output: unknown, parse: Parse)
 function numbersIn(path: Path, text: string): LongNumber[] {
   if (!hasLongNumber(text)) return [];
   return [...text.replace(RANDOM_ID, (id) => 'x'.repeat(id.length)).matchAll(LONG_NUMBER)].map(({ 0: run, index }) => {
-    const positions = [...run.slice(0, 2 * DIGITS_MAX).matchAll(/\d/g)].map((digit) => index + digit.index);
+    const positions = [...run.slice(0, 4 * DIGITS_MAX).matchAll(/\d/g)].map((digit) => index + digit.index);
     return { path, text, positions: positions.slice(0, DIGITS_MAX) };
   });
 }

@@ -26,6 +26,8 @@ class Private {
 const REFUSED: Record<string, readonly [z.ZodType, unknown]> = {
   'twelve digits': [masked, '501800000009'],
   groups: [z.object({ card: masked }), { card: '4242 4242-4242 4242' }],
+  'groups that were pasted': [masked, '4242\u00a04242\u202f4242\u20134242'],
+  'wide gaps': [masked, '4242 - 4242  4242 - 4242'],
   'a list': [z.object({ cards: z.array(z.object({ number: masked })) }), { cards: [{ number: '' }, { number: CARD }] }],
   'a check digit': [checked.transform(mask), CARD],
   'the first six digits too': [z.string().transform((text) => text.slice(0, 6) + mask(text)), CARD],
@@ -46,6 +48,7 @@ const ACCEPTED: Record<string, readonly [z.ZodType, unknown]> = {
   'an amount': [z.string().transform(BigInt), '000123456789012345'],
   'a rounded number': [z.string().transform(Number), '12345678901234567890'],
   'a time': [z.string().transform((text) => new Date(Number(text.slice(0, 13)))), '1767225600123456789'],
+  'a range of dates': [z.string().transform((text) => text.split(' - ').map((day) => new Date(day))), '2026-01-31 - 2026-12-01'],
   'another base': [z.string().transform((text) => BigInt(text).toString(36)), CARD],
   'removed spaces': [z.string().transform((text) => text.replaceAll(' ', '')), '4242 4242 4242 4242'],
   parts: [checked.transform((text) => [text.slice(0, 8), text.slice(8)]), CARD],
