@@ -36,6 +36,9 @@ createServer(async (request, response) => {
     return response.end(String(await route(await json(request))));
   } catch (error) {
     if (error instanceof z.ZodError || error instanceof SyntaxError) return response.writeHead(400).end(error.message);
+    // A retry would be refused again. The hint warns if an earlier attempt may have paid, or has.
+    if (LedgerlineError.is(error) && (error.code === 'INVALID' || (error.code === 'KEY_REUSED' && error.duplicate)))
+      return response.writeHead(error.code === 'INVALID' ? 400 : 422).end(`${error.message}; ${error.hint}`);
     if (LedgerlineError.is(error) && error.code === 'KEY_REUSED') return response.writeHead(409).end('another message has this id');
     console.error(error);
     return response.writeHead(503).end('the outcome is unknown: send the same message again');
