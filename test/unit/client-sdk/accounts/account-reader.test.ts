@@ -59,7 +59,7 @@ test('results are JSON with amounts as strings of digits', async () => {
 test('an empty partition has no accounts, and a handle reads only its own partition', async () => {
   await using memory = await memoryLedger({ partitions: 2 });
   await openShop(memory.ledger.accounts({ partition: 2 }));
-  const accounts = memory.ledger.accounts();
+  const accounts = memory.ledger.accounts({ partition: 1 });
   assert.equal(await accounts.get('bank'), undefined);
   assert.equal(await accounts.get('bank', { asOf: new Date() }), undefined);
   assert.deepEqual(await accounts.totals(), { offset: 0, assets: {} });

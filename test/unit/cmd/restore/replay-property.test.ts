@@ -221,7 +221,7 @@ for (const [source, restored, runs] of [
   [2, 2, runsOf(8, { quick: 2 })],
   [2, 5, runsOf(8, { quick: 2 })],
   [3, 3, runsOf(16, { quick: 3 })],
-  [5, 5, runsOf(32, { quick: 4 })],
+  [5, 5, runsOf(32, { quick: 6 })],
 ] as const) {
   test(`a replay of cluster format ${source} in format ${restored} restores every kind of transaction`, async () => {
     const covered = new Set<string>();

@@ -18,7 +18,7 @@ const SOURCE = { settings: { url: EARLIER.url }, earlier: [EARLIER] };
 const WAITING = { code: 'STORE', message: /waiting for a restored node/ };
 
 async function site(t: TestContext) {
-  const url = pathToFileURL(join(await temporaryDirectory(t), 'archive')).href;
+  const url = pathToFileURL(await temporaryDirectory(t)).href;
   const config = { settings: { url }, keyFile: undefined, cacheBytes: 1024 };
   const timers = new VirtualTime();
   const missing: string[] = [];
