@@ -2,7 +2,6 @@
 // can send a request.
 import assert from 'node:assert/strict';
 import { rename } from 'node:fs/promises';
-import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import { ArchiveConnections, type ConnectionOptions } from '../../../../cmd/server/archive/archive-connections.ts';

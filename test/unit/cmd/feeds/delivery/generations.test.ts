@@ -69,7 +69,7 @@ test('a loss of the stream outlasts a rewind, which replays nothing before the f
   const { database } = await started(PUBLISHER, 90);
   const [name, loss] = [
     { kind: PUBLISHER, name: 'events' },
-    { sequence: 3, detectedAt: '2027-01-05T09:30:00.000Z', isBlocking: true },
+    { sequence: 3, detectedAt: '2027-01-05T09:30:00.000Z', isBlocking: true as const },
   ];
   const shown = () => database.store.read(PUBLISHER.space, (_, stored) => readLoss(stored, name, 1));
   await database.store.write(PUBLISHER.space, (_, stored) => writeLoss(stored, name, { ...loss, isWitnessed: true }));
