@@ -13,8 +13,14 @@ import { hasDate, summaryOf } from './summary-rows.ts';
 /** Maximum line length. No cluster accepts a larger transaction. */
 const LINE_BYTES_MAX = 4 * 1024 * 1024;
 
-/** The two halves of an amount that an unquoted comma has split, such as `12,500` or `1.234,50`. */
-const SPLIT_AMOUNT = /(?:^|,)[^\d,]{0,4}\d+(?:\.\d{3})*,\d{1,3}(?:\.\d+)?[^\d,]{0,4}(?=,)/;
+/** The two halves of an amount that an unquoted comma has split: `12,500.00`, `1 234,50` or `0,00012345`. */
+const SPLIT_HALVES = [/\d{1,3},(?:\d{3}\.)?\d+/, /\d+(?:[.'’\s]\d{3})*,\d{1,3}/];
+/** A sign and a currency, as in `EUR -`, but not the start of an id such as `users:7`. */
+const BEFORE_AMOUNT = /[^\p{L}\d,:]{0,3}\p{L}{0,4}[^\p{L}\d,:]{0,3}/u;
+const SPLIT_AMOUNT = new RegExp(
+  `(?:^|,)${BEFORE_AMOUNT.source}(?:${SPLIT_HALVES.map(({ source }) => source).join('|')})[^\\d,]{0,8}(?=,)`,
+  'u',
+);
 
 interface CsvFormat {
   readonly format: 'csv';

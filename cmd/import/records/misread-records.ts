@@ -23,10 +23,12 @@ export interface MisreadOptions extends Pick<ImportPlan, 'keyFields' | 'partitio
   readonly client: ImportClient;
 }
 
+type Use = 'committed' | 'void' | 'not-yet';
+
 export class MisreadRecords {
   readonly #options: MisreadOptions;
   /** By misread key. It is read once, so that every pass over the file has the same records. */
-  readonly #isUsed = new Map<string, Promise<boolean>>();
+  readonly #uses = new Map<string, Promise<Use>>();
   #reported = 0;
 
   constructor(options: MisreadOptions) {
@@ -44,30 +46,34 @@ export class MisreadRecords {
       const kept: ImportLine[] = [];
       for (let at = 0; at < items.length; at += LOOKUPS_IN_FLIGHT_MAX) {
         const page = items.slice(at, at + LOOKUPS_IN_FLIGHT_MAX);
-        const imported = await Promise.all(page.map((item) => item.kind === 'record' && this.#wasImported(item)));
-        kept.push(...page.filter((_, position) => !imported[position]));
+        const checked = await Promise.all(page.map((item) => (item.kind === 'record' ? this.#checked(item) : item)));
+        kept.push(...checked.filter((item) => item !== undefined));
       }
       yield kept;
     }
   }
 
-  #wasImported(record: ImportRecord): Promise<boolean> | false {
+  /** `undefined` if the record was imported. One that paid nothing is a bad line, or the import would succeed. */
+  async #checked(record: ImportRecord): Promise<ImportLine | undefined> {
     const key = this.#misreadKey(record);
-    if (key === undefined) return false;
-    const isUsed = this.#isUsed.get(key) ?? this.#lookUp(key, record);
-    this.#isUsed.set(key, isUsed);
-    return isUsed;
+    if (key === undefined) return record;
+    const use = this.#uses.get(key) ?? this.#lookUp(key, record);
+    this.#uses.set(key, use);
+    const kind = await use;
+    if (kind !== 'void') return kind === 'committed' ? undefined : record;
+    const reason = `its key in Windows-1252, '${key}', was declined or voided (remove the row, or give it a new id if it is still unpaid)`;
+    return { kind: 'bad', line: record.line, reason };
   }
 
-  async #lookUp(key: string, { line }: ImportRecord): Promise<boolean> {
+  async #lookUp(key: string, { line }: ImportRecord): Promise<Use> {
     const { client, partition, name } = this.#options;
     // A caller cannot have written a key that its grant excludes.
     const found = await client.ledger.lookup(key, { partition, signal: client.signal, linearizable: true }).catch(ignoring('FORBIDDEN'));
-    if (found === undefined || found.kind === 'not-yet') return false;
+    if (found?.kind !== 'committed') return found?.kind ?? 'not-yet';
     if (++this.#reported <= REPORTED_MAX)
       client.note(`${name}: line ${line}: it is not sent, because it was imported as Windows-1252, under the key '${key}'`);
     if (this.#reported === REPORTED_MAX) client.note('further such rows are not listed');
-    return true;
+    return 'committed';
   }
 
   /** `undefined` if both readings give the same key, or if the record has no valid one. */

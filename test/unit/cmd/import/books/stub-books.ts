@@ -63,13 +63,16 @@ class StubAccounts {
 export function stubBooks() {
   const accounts = new StubAccounts();
   accounts.open(['bank', 'alice', 'shop', 'fees'].map((id) => ({ id, asset: 'EUR/2' })));
+  const voids = new Set<string>();
   const ledger = {
     accounts: () => accounts,
     committedOffset: async () => accounts.byKey.size,
-    lookup: async (key: string) => ({ kind: accounts.byKey.has(key) ? 'committed' : 'not-yet' }),
+    lookup: async (key: string) => ({ kind: accounts.byKey.has(key) ? 'committed' : voids.has(key) ? 'void' : 'not-yet' }),
   } as unknown as Ledgerline;
   return {
     accounts,
+    /** The keys that a lookup reports as used without effect. */
+    voids,
     /** Opens `NAME:from` and `NAME:to`. */
     open: (name: string, asset: string) => accounts.open(['from', 'to'].map((side) => ({ id: `${name}:${side}`, asset }))),
     balance: (id: string) => accounts.byId.get(id)?.balance,

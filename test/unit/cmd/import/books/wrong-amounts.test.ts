@@ -11,7 +11,18 @@ const POINT = '--transfers --decimal-separator point';
 test('an unquoted separator in an amount makes a bad line, even if the last column is empty', async () => {
   const { refuses } = stubBooks();
   const plain = 'a,bank,shop,8.00,tea';
-  for (const amount of ['12,500', '10,234.23', '12,50', '1.234,50', '$1,200.00'])
+  for (const amount of [
+    '12,500',
+    '10,234.23',
+    '12,50',
+    '1.234,50',
+    '$1,200.00',
+    '1 234,50',
+    "1'234,50",
+    'EUR -12,50',
+    '0,00012345',
+    '12,500 euros',
+  ])
     for (const end of ['\n', ',\n']) {
       const split = `b,bank,shop,${amount},`;
       await refuses(POINT, HEADER + [plain, split, ''].join(end), /line 3: \d fields where the header has 5/);
@@ -24,7 +35,9 @@ test('a file whose rows all end in a separator is read', async () => {
   const { imports, balance } = stubBooks();
   await imports(POINT, `${HEADER}a,bank,shop,12,500,\nb,bank,shop,3.00,,\n`);
   await imports(POINT, 'id;from;to;amount;memo\nc;bank;shop;20;500;;\n');
-  assert.equal(balance('shop'), 3_500n);
+  await imports(POINT, 'from,to,id,amount\nbank,shop,7,4.00,\nbank,shop,1008,12.50,\n');
+  await imports(POINT, 'from,to,id,amount\nbank,shop,order:7,2,\n');
+  assert.equal(balance('shop'), 5_350n);
 });
 
 test('a copy of a transaction is posted only after a choice, wherever it is in the file', async () => {
@@ -76,4 +89,10 @@ test('a row that was imported as Windows-1252 is not sent again in its true enco
     assert.deepEqual([committed, balance('shop')], [1, 32_100n], flags);
     assert.match(notes, /line \d: it is not sent, because it was imported as Windows-1252/);
   }
+});
+
+test('a row whose Windows-1252 key paid nothing is a bad line, and not a duplicate', async () => {
+  const { refuses, voids } = stubBooks();
+  voids.add('Kuèera');
+  await refuses('--transfers --encoding windows-1250', iconv.encode(CZECH, 'windows-1250'), /line 3: .*'Kuèera'.* declined or voided/);
 });
