@@ -46,6 +46,7 @@ import {
 } from './consumer-records.ts';
 import { FilterCatchUp } from './filter-catch-up.ts';
 import { type Attempt, handlerOf } from './handler-calls.ts';
+import { InstanceStart } from './instance-start.ts';
 import { deadLetterOf, PartitionConsumer, pauseMs } from './partition-consumer.ts';
 
 /** The default deadline of `status`. */
@@ -71,8 +72,8 @@ export class LogConsumer implements Consumer {
   readonly #isScoped: () => boolean;
   /** `undefined` if all instances have the same filter. */
   readonly #catchUp: FilterCatchUp | undefined;
-  /** With `from: 'now'`, the committed offsets that were requested at the start. `undefined` if that has failed. */
-  readonly #nowOffsets = new Map<number, Promise<number | undefined>>();
+  /** By partition, if `from: 'now'` or a change of the filter can need it. */
+  readonly #starts = new Map<number, InstanceStart>();
   readonly #stalls: StallWatch;
   readonly #handler: Attempt | BatchHandler;
   readonly #pauseMs: (failures: number) => number;
@@ -109,15 +110,12 @@ export class LogConsumer implements Consumer {
       acceptHint: plan.acceptHint ?? moveHint,
     });
     this.#isScoped = () => cluster?.caller().isScoped ?? false;
-    const startOffsets = new Map(cluster && plan.partitions.map((partition) => [partition, cluster.appliedOffset(partition)]));
-    const positionAt = this.#positionAt.bind(this);
-    this.#catchUp = plan.mixesFilters ? new FilterCatchUp({ ledger, plan, records: this.#records, startOffsets, positionAt }) : undefined;
-    // Waiting for the store and the lease first would skip what commits meanwhile.
-    for (const partition of plan.from === 'now' ? plan.partitions : [])
-      this.#nowOffsets.set(
-        partition,
-        ledger.committedOffset({ partition, signal: this.#signal }).catch(() => undefined),
-      );
+    for (const partition of plan.from === 'now' || (plan.mixesFilters && cluster) ? plan.partitions : []) {
+      const known = cluster?.appliedOffset(partition) ?? 0;
+      this.#starts.set(partition, new InstanceStart(ledger, { partition, known, signal: this.#signal }));
+    }
+    const catchUp = { ledger, plan, records: this.#records, starts: this.#starts, positionAt: this.#positionAt.bind(this) };
+    this.#catchUp = plan.mixesFilters ? new FilterCatchUp(catchUp) : undefined;
     this.#ended = this.#run(cluster);
     // The error reaches the service through `ended`, `onState` or a warning.
     this.#ended.catch(() => {});
@@ -262,7 +260,7 @@ export class LogConsumer implements Consumer {
         // The lease holder may not follow this partition.
         const now = this.#plan.from === 'now' && (await this.#records.read(partition)) === undefined;
         if (now) await this.#loadCheckpoint(partition, this.#signal);
-        else await this.#catchUp?.announce(partition);
+        else await this.#catchUp?.announce(partition, this.#signal);
       }
       return true;
     } catch (error) {
@@ -437,7 +435,7 @@ export class LogConsumer implements Consumer {
   /** The first checkpoint of a new consumer. */
   async #first(partition: number, signal: AbortSignal): Promise<ConsumerPosition> {
     if (this.#plan.from !== 'now') return '0';
-    const offset = (await this.#nowOffsets.get(partition)) ?? (await this.#ledger.committedOffset({ partition, signal }));
+    const offset = (await this.#starts.get(partition)?.end) ?? (await this.#ledger.committedOffset({ partition, signal }));
     return this.#positionAt(offset, { partition, signal });
   }
 

@@ -12,6 +12,7 @@ import { CheckpointMoved } from './checkpoint-writer.ts';
 import { type ConsumerPlan, PENDING_MAX } from './consumer-plan.ts';
 import { type Checkpoint, type ConsumerPosition, type ConsumerRecords, isOffsetOnly, offsetOf } from './consumer-records.ts';
 import { type ConsumerFilter, type FilterEntry, includes, isOwed, rewoundTo, withHeld, without, withWaiting } from './filter-history.ts';
+import type { InstanceStart } from './instance-start.ts';
 
 /** An older transaction may have been dealt with in another way, so an operator decides whether it is handled. */
 const LATE_MS_MAX = 86_400_000;
@@ -20,8 +21,8 @@ export interface FilterCatchUpOptions {
   readonly ledger: Pick<LedgerReader, 'tail' | 'committedOffset' | 'cluster'>;
   readonly plan: ConsumerPlan;
   readonly records: ConsumerRecords;
-  /** By partition, an offset that was committed before this instance started. */
-  readonly startOffsets: ReadonlyMap<number, number>;
+  /** By partition. */
+  readonly starts: ReadonlyMap<number, InstanceStart>;
   readonly positionAt: (offset: number, options: { readonly partition: number; readonly signal: AbortSignal }) => Promise<ConsumerPosition>;
 }
 
@@ -43,13 +44,17 @@ export class FilterCatchUp {
   }
 
   /** Records this filter if the lease holder's is narrower, so that a restart of this instance loses nothing. */
-  announce(partition: number): Promise<void> {
-    return this.#options.records.atomically(async (records) => {
-      const checkpoint = await records.read(partition);
+  async announce(partition: number, signal: AbortSignal): Promise<void> {
+    const findCheckpoint = async (records: ConsumerRecords): Promise<ConsumerPosition | undefined> => {
       const held = (await records.callers()).get(partition)?.filter;
-      if (checkpoint === undefined || held === undefined || includes(held, this.#filter)) return;
-      const own = this.#ownEntry(partition, checkpoint);
-      await records.setFilters(partition, withWaiting(await records.filters(partition), own));
+      return held === undefined || includes(held, this.#filter) ? undefined : records.read(partition);
+    };
+    const checkpoint = await this.#options.records.atomically(findCheckpoint);
+    if (checkpoint === undefined) return;
+    const own = await this.#ownEntry(partition, checkpoint, signal);
+    await this.#options.records.atomically(async (records) => {
+      if ((await findCheckpoint(records)) !== undefined)
+        await records.setFilters(partition, withWaiting(await records.filters(partition), own));
     });
   }
 
@@ -67,7 +72,8 @@ export class FilterCatchUp {
     const heldUpTo = (entries: readonly FilterEntry[], position: ConsumerPosition) =>
       held === undefined ? entries : [...entries, { filter: held, offset: offsetOf(position), hasHeld: true, recordedAt: Date.now() }];
     // Without the last holder's filter, it is unknown what was handled since this instance started.
-    const entries = held === undefined ? found : heldUpTo([...found, this.#ownEntry(partition, stored.position)], through);
+    const entries =
+      held === undefined ? found : heldUpTo([...found, await this.#ownEntry(partition, stored.position, takeover.signal)], through);
     const isCovered = held !== undefined && includes(held, this.#filter);
     const next = isCovered ? stored : fenced(await this.#withSkipped(takeover, entries), stored);
     await records.atomically(async (now) => {
@@ -89,8 +95,9 @@ export class FilterCatchUp {
     await records.setFilters(partition, rewoundTo(entries, offset));
   }
 
-  #ownEntry(partition: number, checkpoint: ConsumerPosition): FilterEntry {
-    const offset = Math.min(offsetOf(checkpoint), this.#options.startOffsets.get(partition) ?? offsetOf(checkpoint));
+  async #ownEntry(partition: number, checkpoint: ConsumerPosition, signal: AbortSignal): Promise<FilterEntry> {
+    const start = await this.#options.starts.get(partition)?.before(signal);
+    const offset = Math.min(offsetOf(checkpoint), start ?? offsetOf(checkpoint));
     return { filter: this.#filter, offset, hasHeld: false, recordedAt: Date.now() };
   }
 

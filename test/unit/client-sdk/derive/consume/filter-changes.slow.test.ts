@@ -119,6 +119,24 @@ test('a wider filter gets nothing from before its first instance', async () => {
   assert.deepEqual(world.handled, [2]);
 });
 
+for (const ageMs of [DAY_MS / 24, 2 * DAY_MS])
+  test(`a wider filter gets nothing that is ${ageMs} ms older than its instance, even if the client was idle`, async () => {
+    await using world = await setUp({ ageMs });
+    await using idle = await Ledgerline.connect(world.testing.url);
+    await world.pay('payout', 1);
+    await world.pay('sale', 2);
+    await world.start(SALES).drain();
+    // The clock of the ledger is behind, which must not hide what commits from now on.
+    const old = await world.start(SALES).reaches('live');
+    const waiting = world.start(BOTH, idle);
+    await waiting.reaches('waiting');
+    const { offset } = await world.pay('payout', 3);
+    await world.payAndWait('sale', 4);
+    await old.close();
+    if (ageMs > DAY_MS) assert.equal((await failureOf(waiting.ended)).offset, offset);
+    else assert.deepEqual(await waiting.drain().then(() => world.handled), [2, 4, 3]);
+  });
+
 test('new accounts, declines and partitions are handled too', async () => {
   await using world = await setUp();
   const { start, pay, payAndWait } = world;
