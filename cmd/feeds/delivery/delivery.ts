@@ -98,7 +98,7 @@ export async function prepare(delivery: Delivery, options: DeliveryOptions, log:
       const start = checkpoint === undefined ? options.from : 'beginning';
       first.set(partition, await firstCheckpoint(start, client, { partition, database: database.label }));
     } catch (error) {
-      throw isUnmatchable(error) ? filterError(delivery, error, stored) : explain(delivery, error, partition);
+      throw isUnmatchable(error) ? await filterError(delivery, error, { stored, from: options.from }) : explain(delivery, error, partition);
     }
   }
   // This is not refused, because a prefix may select the counterparties of readable accounts.
@@ -138,11 +138,21 @@ async function checkTypes({ ledger, signal }: DeliveryClient, partition: number,
 }
 
 /** A delivery that has run with such a filter has skipped events, and accepts another filter only after a `move`. */
-function filterError({ moveCommand }: Delivery, { message }: Error, stored: ReadonlyMap<number, StoredCheckpoint>): CommandError {
+async function filterError(
+  { moveCommand, client, database }: Delivery,
+  { message }: Error,
+  { stored, from }: { readonly stored: ReadonlyMap<number, StoredCheckpoint>; readonly from: DeliveryStart },
+): Promise<CommandError> {
   const [[partition, checkpoint] = []] = stored;
   if (partition === undefined || checkpoint === undefined) return usageError(message, FILTER_HINT);
   const unlock = moveCommand(partition, offsetOf(checkpoint.position) + 1);
-  const replays = [...stored.keys()].map((one) => `\`${moveCommand(one, 1)}\``).join(' and ');
+  // The receiver may have booked the transactions before the start in another way.
+  const moves: string[] = [];
+  for (const one of stored.keys()) {
+    const first = from === 'now' ? 'OFFSET' : (await firstCheckpoint(from, client, { partition: one, database: database.label })) + 1;
+    moves.push(`\`${moveCommand(one, first)}\``);
+  }
+  const replays = moves.join(' and ') + (from === 'now' ? ', where OFFSET is the first after its first start' : '');
   return usageError(
     message,
     `${FILTER_HINT}. If it has run with these filters, stop all instances, and run \`${unlock}\` to accept new ones. To send the skipped events, and repeat any others, then run ${replays}`,

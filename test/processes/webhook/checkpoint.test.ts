@@ -150,17 +150,21 @@ describe('a webhook on PostgreSQL', { skip: needs('PostgreSQL') }, () => {
   });
 
   test('sends what a filter that cannot match has skipped, after the moves of its hint', async (context) => {
-    const { receiver, run, followHint, note } = await webhook(context, 'skipped');
+    const { receiver, run, followHint, note } = await webhook(context, 'unmatchable');
+    await note('pay');
+    const from = await fromNow();
     const skipped = await note('pay');
-    const first = run('--type other');
+    const first = run(`--type other ${from}`);
     await receiver.receives(await note('other'));
     await first.stop();
-    const moves = [...(await run('--type pay*').exits(2)).matchAll(/`ledgerline webhook move .*?`/g)];
+    await run('--type pay* --from now').exits(2, /then run `ledgerline webhook move .* --offset OFFSET .*where OFFSET is/);
+    const moves = [...(await run(`--type pay* ${from}`).exits(2)).matchAll(/`ledgerline webhook move .*?`/g)];
     assert.equal(moves.length, 2);
     for (const [move] of moves) await followHint(move);
     const corrected = run('--type pay');
     await receiver.receives(skipped);
     await corrected.stop();
+    assert.deepEqual(receiver.offsets, [skipped + 1, skipped], 'nothing from before its start');
   });
 
   test('refuses other filters, whatever their order, until the move of its hint', async (context) => {

@@ -449,7 +449,9 @@ export class LogConsumer implements Consumer {
     if (this.#plan.explain !== undefined) return this.#plan.explain(error, partition);
     if (wouldChangeIds(error)) return error;
     if (isUnmatchable(error)) {
-      const hint = `correct the filter or the grant. If the consumer has run with them, it has skipped transactions: ${moveHint(partition, 1)} to deliver the log again`;
+      // What precedes the start of a consumer may have been handled in another way.
+      const move = moveHint(partition, this.#plan.from === 'now' ? undefined : 1);
+      const hint = `correct the filter or the grant. If the consumer has run with them, it has skipped transactions. To get them, ${move}`;
       return new LedgerlineError('INVALID', `${this.#plan.label}: ${error.message}`, { hint, cause: error });
     }
     if (!LedgerlineError.is(error) || (error.code !== 'COMPACTED' && error.code !== 'OTHER_HISTORY')) return error;

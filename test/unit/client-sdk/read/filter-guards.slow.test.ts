@@ -30,6 +30,8 @@ test('a `*` that names nothing is refused before a reader passes any transaction
     const common = { name: 'a', store: memoryStore(), onState() {}, ...filter };
     await assert.rejects(listOf(ledger.tail(filter)), WILDCARD);
     await assert.rejects(ledger.consume({ ...common, handle() {} }).ended, { ...WILDCARD, hint: /moveTo\(\{ partition: 1, offset: 1 / });
+    const fromNow = ledger.consume({ ...common, from: 'now', handle() {} });
+    await assert.rejects(fromNow.ended, { ...WILDCARD, hint: /moveTo\(\{ partition: 1, offset \}/ });
     assert.deepEqual(await common.store.spaces(''), []);
     await using view = ledger.view({ ...common, clear() {}, apply() {} });
     await assert.rejects(view.read(String), WILDCARD);
