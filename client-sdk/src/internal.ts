@@ -16,7 +16,7 @@ export { GrowingTimeout } from './cluster/growing-timeout.ts';
 export { holdOneMessage } from './cluster/hold-one-message.ts';
 export { CERTIFICATE_IDS, readCertificateIds, readOnBehalfOf } from './cluster/on-behalf-of.ts';
 export { certificatesIn, isDer, isInlinePem, pemBlocks } from './cluster/pem.ts';
-export { isOnDrill, readDrill, readReconcile } from './cluster/restore-metadata.ts';
+export { readDrill, readReconcile, reportedKindOf } from './cluster/restore-metadata.ts';
 export {
   ANY_NODE,
   commonNameOf,

@@ -40,7 +40,7 @@ import type { Transfers, TransfersOptions } from './api/api-transfers.ts';
 import type { ClusterFormat, UpgradeFinalized } from './api/api-upgrade.ts';
 import { invalid, LedgerlineError } from './api/errors.ts';
 import { type CallScope, type ClientContext, withScope } from './cluster/call-scope.ts';
-import { IS_DRILL } from './cluster/restore-metadata.ts';
+import { RESTORE_KIND } from './cluster/restore-metadata.ts';
 import { connect } from './connect.ts';
 import { LogConsumer } from './derive/consume/consumer.ts';
 import { GracefulClose } from './derive/graceful-close.ts';
@@ -98,7 +98,7 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
   private constructor(context: ClientContext) {
     this.#context = context;
     Object.defineProperty(this, ANCESTRY, { value: () => context.cluster.findAncestry() });
-    Object.defineProperty(this, IS_DRILL, { get: () => context.cluster.isDrill });
+    Object.defineProperty(this, RESTORE_KIND, { get: () => context.cluster.restoreKind });
     Object.defineProperty(this, REPLAY, { value: sendReplay.bind(undefined, context) });
     this.#keyResolver = new KeyResolver(context, (scope, range) => this.#searchLog(scope, range));
     const stored = new StoredReads(context, {

@@ -1,5 +1,6 @@
 // Opens the backup or the archive of a restore behind one interface, and checks the configuration against it. It writes
 // nothing.
+
 import { basename } from 'node:path';
 import type { Archive, EarlierArchive } from '../../log/archive/archive-types.ts';
 import { entryAtOffset } from '../../log/archive/entry-run.ts';
@@ -8,6 +9,7 @@ import type { ArchiveUrl } from '../../log/archive/stores/open-store.ts';
 import { isInherited, ownArchiveOf } from '../../log/backup/archive-link.ts';
 import type { HistorySource } from '../../log/backup/history-source.ts';
 import { type BackupSource, checkBackupFile, readBackupEntries } from '../../log/backup/reading.ts';
+import type { RestoreKind } from '../../log/format/restore-kind.ts';
 import type { ArchiveAccess, ArchiveSource } from '../../log/identity/archive-source-file.ts';
 import { parseSnapshotName } from '../../log/snapshots/snapshot-format.ts';
 import { usageError } from '../shared/exit.ts';
@@ -63,7 +65,7 @@ export async function withSource<T>(request: Request, output: NodeContext, body:
 }
 
 /** A recovery from a drill would make its rehearsed payments real, and would fence the drill instead of the ledger. */
-function checkKind({ isDrill }: Request, location: string, source: { readonly isDrill?: true }): void {
+function checkKind({ isDrill }: Request, location: string, source: RestoreKind): void {
   if (isDrill || !source.isDrill) return;
   throw usageError(
     `${location} belongs to a drill, whose transactions may never have happened`,

@@ -4,6 +4,7 @@ import type { ArchiveFailureCode } from '../../consensus/ports/archive.ts';
 import type { ClusterFormat } from '../../consensus/ports/cluster-format.ts';
 import type { ClusterLimits, Entry, LogBase, SnapshotInfo } from '../../consensus/vocabulary/types.ts';
 import type { Ancestry } from '../format/ancestry.ts';
+import type { RestoreKind } from '../format/restore-kind.ts';
 import type { StreamedContent } from './stores/object-store.ts';
 
 /** Stands for the archive URL of a cluster that has no archive. */
@@ -32,7 +33,7 @@ export interface EarlierArchive {
   readonly restoredOffsets: readonly number[];
 }
 
-export interface ArchiveIdentity {
+export interface ArchiveIdentity extends RestoreKind {
   /** The id of the only cluster that may write to the archive. */
   readonly cluster: string;
   readonly partitions: number;
@@ -42,8 +43,6 @@ export interface ArchiveIdentity {
   readonly ancestry?: Ancestry;
   /** The cluster's `archive.url` at the creation, or `NO_ARCHIVE`. Its nodes read no mark in a copy or a backup. */
   readonly ownArchive?: string;
-  /** The cluster is a drill, so no recovery may continue its history. */
-  readonly isDrill?: true;
 }
 
 /** What the first bytes of a chunk reveal. */

@@ -19,6 +19,7 @@ import {
   sha256,
   stringAt,
 } from '../format/json-fields.ts';
+import { restoreKindOf } from '../format/restore-kind.ts';
 import { objectDamaged, objectTooNew } from './archive-errors.ts';
 import { ArchiveError, type ArchiveIdentity } from './archive-types.ts';
 import { CIPHER, deriveKey, SALT_BYTES } from './encryption.ts';
@@ -48,6 +49,7 @@ export function encodeIdentity(identity: ArchiveIdentity, key: Uint8Array | unde
     })),
     ...ancestryField(identity.ancestry),
     ownArchive: identity.ownArchive,
+    paused: identity.wasPaused,
     encryption: null,
   };
   if (key !== undefined) {
@@ -120,6 +122,6 @@ function identityOf(body: Json): ArchiveIdentity {
     earlier,
     ...ancestryField(ancestryIn(body, partitions)),
     ...(body.ownArchive !== undefined && { ownArchive: stringAt(body, 'ownArchive', /^./) }),
-    ...(body.version === DRILL_VERSION && { isDrill: true }),
+    ...restoreKindOf({ wasPaused: body.paused === true, isDrill: body.version === DRILL_VERSION }),
   };
 }

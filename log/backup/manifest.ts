@@ -11,6 +11,7 @@ import { type Ancestry, ancestryField, ancestryIn } from '../format/ancestry.ts'
 import { fromHex, toHex } from '../format/bytes.ts';
 import { LogError, unknownVersion, unless } from '../format/errors.ts';
 import { baseJson, HEX_64, integerAt, limitsJson, limitsOf, listOf, logBaseOf, recordOf, sha256, stringAt } from '../format/json-fields.ts';
+import { type RestoreKind, restoreKindOf } from '../format/restore-kind.ts';
 import { type ArchiveSource, archiveSourceJson, archiveSourceOf } from '../identity/archive-source-file.ts';
 import { DATA_DIRECTORY_FORMAT } from '../identity/format-file.ts';
 import { isInherited } from './archive-link.ts';
@@ -83,7 +84,7 @@ export interface BackedUpPartition extends PartitionRange {
 /** The value of `savedAtIs` which indicates that `savedAt` is the start of the save. */
 const BEGINNING = 'beginning';
 
-export interface BackupManifest extends History {
+export interface BackupManifest extends History, RestoreKind {
   /** When the save started, in milliseconds since 1970. The backup contains everything acknowledged before then. */
   readonly savedAt: number;
   /** `savedAt` is the end of the save, which is what earlier versions recorded. The start time is unknown. */
@@ -99,8 +100,6 @@ export interface BackupManifest extends History {
   readonly ancestry?: Ancestry;
   /** The archive in which a restore marks the cluster as replaced. The backup does not depend on it. */
   readonly ownArchive?: ArchiveSource;
-  /** The saved cluster is a drill, so no recovery may continue its history. */
-  readonly isDrill?: true;
 }
 
 /** The digest of a history, as 64 hexadecimal digits. A restored cluster records it as its origin. */
@@ -182,6 +181,7 @@ function manifestJson(manifest: BackupManifest): Record<string, unknown> {
     ...(archive === undefined ? {} : { [isInherited(archive) ? 'source' : 'archive']: archiveSourceJson(archive) }),
     ...ancestryField(manifest.ancestry),
     ...(manifest.ownArchive && { ownArchive: archiveSourceJson(manifest.ownArchive) }),
+    ...(manifest.wasPaused && { paused: true }),
   };
 }
 
@@ -199,7 +199,7 @@ function manifestOf(body: Record<string, unknown>, clusterFormat: ClusterFormat)
     ...(archive === undefined ? {} : { archive: archiveSourceOf(recordOf(archive)) }),
     ...ancestryField(ancestryIn(body, listOf(body.partitions).length)),
     ...(body.ownArchive === undefined ? {} : { ownArchive: archiveSourceOf(recordOf(body.ownArchive)) }),
-    ...(body.format === DRILL_FORMAT && { isDrill: true }),
+    ...restoreKindOf({ wasPaused: body.paused === true, isDrill: body.format === DRILL_FORMAT }),
   };
   const inOrder = manifest.partitions.every(({ partition }, at) => partition === at + 1);
   if (!inOrder || manifest.partitions.length === 0) throw new TypeError('its partitions are not numbered consecutively from 1');

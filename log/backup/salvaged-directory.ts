@@ -10,6 +10,7 @@ import type { ClusterLimits, Genesis } from '../../consensus/vocabulary/types.ts
 import { type DataDirectory, openDataDirectory } from '../data-directory.ts';
 import type { Ancestry } from '../format/ancestry.ts';
 import { hasCode, LogError, unknownVersion } from '../format/errors.ts';
+import { type RestoreKind, restoreKindIn, restoreKindOf } from '../format/restore-kind.ts';
 import { readAncestry } from '../identity/ancestry-file.ts';
 import type { ArchiveSource } from '../identity/archive-source-file.ts';
 import { clusterIdOf, GENESIS_FILE, readGenesis } from '../identity/genesis-file.ts';
@@ -118,6 +119,11 @@ export class SalvagedDirectory {
     const { foreign, boundIndex } = await compareKeysBinding(keys, { cluster: this.cluster, log });
     const salvaged = new SalvagedSnapshots(snapshots, log, keys, foreign);
     return { log, storage, snapshots: salvaged, boundIndex, indexedOffset: foreign === undefined ? await indexedOffset(keys) : 0 };
+  }
+
+  get restoreKind(): RestoreKind {
+    const { origin } = this;
+    return origin.kind === 'backup' ? restoreKindOf(origin.manifest) : restoreKindIn(origin.genesis);
   }
 
   async ancestry(): Promise<Ancestry> {

@@ -12,6 +12,7 @@ import type { Genesis, NodeId, SnapshotInfo } from '../../consensus/vocabulary/t
 import { mergeAncestries } from '../format/ancestry.ts';
 import { LogError } from '../format/errors.ts';
 import { endOf, pendingClaim } from '../format/log-end.ts';
+import { restoreKindOf } from '../format/restore-kind.ts';
 import { type ChosenHistory, chooseHistory, DifferentHistoriesError } from './chosen-history.ts';
 import type { FromData, Missing } from './manifest.ts';
 import { repairFromCopies } from './salvage-repair.ts';
@@ -84,7 +85,7 @@ export async function surveyDirectories(directories: readonly SalvagedDirectory[
   return {
     source: {
       ...sourceOf(first, found, options),
-      ...(directories.some(isOfDrill) && { isDrill: true }),
+      ...restoreKindOf(...directories.map(({ restoreKind }) => restoreKind)),
       format: async () => highestFormat(...directories.map(({ format }) => format)),
       ancestry: async () => mergeAncestries(await Promise.all(directories.map((directory) => directory.ancestry()))),
     },
@@ -340,10 +341,6 @@ function intersectsEveryQuorum({ voters, outgoing }: Membership, whole: readonly
 
 function isAcknowledgedEarly({ origin }: SalvagedDirectory): boolean {
   return origin.kind === 'node' && origin.genesis.acknowledge === 'received';
-}
-
-function isOfDrill({ origin }: SalvagedDirectory): boolean {
-  return (origin.kind === 'node' ? origin.genesis.drill : origin.manifest.isDrill) === true;
 }
 
 function sourceOf(

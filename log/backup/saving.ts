@@ -14,6 +14,7 @@ import { type Ancestry, ancestryField, mergeAncestries } from '../format/ancestr
 import { equalBytes } from '../format/bytes.ts';
 import { hasCode, LogError } from '../format/errors.ts';
 import { endOf, isSameEnd } from '../format/log-end.ts';
+import { type RestoreKind, restoreKindOf } from '../format/restore-kind.ts';
 import { ChainMismatchError, EntryAppender, lastOf } from './appender.ts';
 import { filesOf, type PartitionToDescribe } from './describing.ts';
 import { dataName, earlierManifestName, generationOf, prepareGenerations } from './generations.ts';
@@ -53,11 +54,10 @@ export interface SaveGoal {
 }
 
 /** A running cluster, or the data directories of a stopped one. Calls reject if no node responds in time. */
-export interface ClusterSource extends SnapshotSource {
+export interface ClusterSource extends SnapshotSource, RestoreKind {
   readonly cluster: string;
   readonly limits: ClusterLimits;
   readonly partitions: number;
-  readonly isDrill?: true;
   /** The offset and index that the save must reach. They cover at least everything acknowledged before the call. */
   goal(partition: number): Promise<SaveGoal>;
   /** Yields the entries from `from` that some node has applied, possibly none. Rejects with `CompactedError`. */
@@ -231,7 +231,7 @@ async function fillGeneration(options: SaveOptions, { data, previous, goals }: G
       ...(archive && { archive }),
       ...ancestryField(mergeAncestries([previous?.ancestry, await source.ancestry?.()])),
       ...(ownArchive && { ownArchive }),
-      ...(source.isDrill && { isDrill: source.isDrill }),
+      ...restoreKindOf(source),
     };
     return { manifest, isComplete };
   } finally {

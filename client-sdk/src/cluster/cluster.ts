@@ -13,6 +13,7 @@ import { LedgerlineError } from '../api/errors.ts';
 import type { ClusterChoice } from './cluster-choice.ts';
 import { type NodeConnection, TransportError, transportError } from './connection.ts';
 import { type Diagnosis, leaderOutOfReach, noNodeResponds, refusalAt } from './diagnosis.ts';
+import { kindIn, type ReportedKind } from './restore-metadata.ts';
 import { Routes } from './routes.ts';
 import { Timer } from './timer.ts';
 import { commonNameOf, dialCredentials, organizationsOf, type TlsIdentity } from './tls.ts';
@@ -80,7 +81,7 @@ export class Cluster {
   #partitions = 0;
   #limits: ClusterLimits | undefined;
   #ancestry: readonly Ancestor[] = [];
-  #isDrill = false;
+  #restoreKind: ReportedKind = { wasPaused: false, isDrill: false };
   #lastFailure: unknown;
   #isClosed = false;
   #refreshing: Timer | undefined;
@@ -133,8 +134,8 @@ export class Cluster {
     return this.#limits;
   }
 
-  get isDrill(): boolean {
-    return this.#isDrill;
+  get restoreKind(): ReportedKind {
+    return this.#restoreKind;
   }
 
   /** Empty until a node has reported it. */
@@ -235,7 +236,7 @@ export class Cluster {
   #learnDescription(description: DescribeResponse, node: string): void {
     this.#limits = description.limits;
     this.#ancestry = description.ancestry ?? this.#ancestry;
-    this.#isDrill = description.isDrill === true;
+    this.#restoreKind = kindIn(description);
     this.#partitions = description.partitions.length;
     const first = description.partitions.find(({ partition }) => partition === 1);
     this.#routes.learnMembers(description.members, first?.appliedIndex ?? 0);
@@ -356,7 +357,7 @@ export class Cluster {
       const description = decodeDescribeResponse(answer);
       if (expected !== undefined && this.#id === undefined) {
         // A restored cluster without a pause has not fenced its ancestors, so it replaces none of them.
-        const isReplacement = description.partitions.some(({ pause }) => pause !== undefined);
+        const isReplacement = kindIn(description).wasPaused;
         this.#id = await expected.respond({
           cluster: this.#checkHello(connection, description.hello).cluster,
           addresses: description.members.map(({ clientAddress }) => clientAddress),

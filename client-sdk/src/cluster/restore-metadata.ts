@@ -1,14 +1,21 @@
 // The metadata of the connect option `reconcile`, and of the URL parameter `drill`: see "The pause" and "Drills" in
 // client.proto. The SDK attaches it, and the node reads it.
 import { type ClientOptions, InterceptingCall, type Interceptor, type Metadata } from '@grpc/grpc-js';
+import type { DescribeResponse } from '../../protocol/codec-describe.ts';
 import { invalid } from '../api/errors.ts';
 import { shown } from '../input/arguments.ts';
 
 const RECONCILE_KEY = 'ledgerline-reconcile';
 const DRILL_KEY = 'ledgerline-drill';
 
-/** The hidden property of a client behind `isOnDrill`. */
-export const IS_DRILL = Symbol.for('ledgerline.isDrill');
+/** The hidden property of a client behind `reportedKindOf`. */
+export const RESTORE_KIND = Symbol.for('ledgerline.restoreKind');
+
+/** How a cluster was restored, according to its nodes. A URL proves nothing: earlier releases ignore its metadata. */
+export interface ReportedKind {
+  readonly wasPaused: boolean;
+  readonly isDrill: boolean;
+}
 
 /** Makes a gRPC client attach the key to every call and stream. */
 function withKey(options: ClientOptions, key: string): ClientOptions {
@@ -37,9 +44,12 @@ export function readReconcile(metadata: Metadata): boolean {
   return metadata.get(RECONCILE_KEY).includes('true');
 }
 
-/** Whether the nodes report a drill. The URL does not prove that, because earlier releases ignore its metadata. */
-export function isOnDrill(ledger: { readonly cluster: string }): boolean {
-  return Reflect.get(ledger, IS_DRILL) === true;
+export function kindIn({ partitions, isDrill = false }: DescribeResponse): ReportedKind {
+  return { wasPaused: partitions.some(({ pause }) => pause !== undefined), isDrill };
+}
+
+export function reportedKindOf(ledger: { readonly cluster: string }): ReportedKind {
+  return Reflect.get(ledger, RESTORE_KIND);
 }
 
 /** Whether a call asks for a drill. */

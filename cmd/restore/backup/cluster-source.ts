@@ -9,10 +9,11 @@ import {
   type LogEntry,
   type NodeStatus,
 } from '@ledgerline/client';
-import { ancestryOf, isOnDrill } from '@ledgerline/client/internal';
+import { ancestryOf, reportedKindOf } from '@ledgerline/client/internal';
 import type { PartitionRange } from '../../../log/backup/manifest.ts';
 import { type ClusterSource, CompactedError, type SaveGoal } from '../../../log/backup/saving.ts';
 import type { LocalLogs, NewestSnapshot } from '../../../log/backup/starting-snapshot.ts';
+import { restoreKindOf } from '../../../log/format/restore-kind.ts';
 import type { ArchiveSource } from '../../../log/identity/archive-source-file.ts';
 import { CommandError } from '../../shared/exit.ts';
 import type { WorkContext } from '../../shared/progress.ts';
@@ -40,7 +41,7 @@ export function clusterSource(client: ClusterContext, options: { readonly takeSn
     cluster: ledger.cluster,
     limits: ledger.limits,
     partitions: ledger.partitions,
-    ...(isOnDrill(ledger) && { isDrill: true }),
+    ...restoreKindOf(reportedKindOf(ledger)),
     goal,
     async localFirstIndex(partition) {
       // One status serves all partitions, because each request waits for unreachable nodes.

@@ -1,5 +1,6 @@
 // Saves everything that a running cluster has acknowledged into a directory or an archive. Later runs are incremental,
 // and an interrupted run can be resumed.
+
 import { randomBytes } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
 import { createArchive, openArchive } from '../../../log/archive/archive.ts';
@@ -11,6 +12,7 @@ import { type BackupManifest, readManifest } from '../../../log/backup/manifest.
 import { type ClusterSource, type SaveEvent, saveBackup } from '../../../log/backup/saving.ts';
 import { ancestryField } from '../../../log/format/ancestry.ts';
 import { toHex } from '../../../log/format/bytes.ts';
+import { restoreKindOf } from '../../../log/format/restore-kind.ts';
 import { readOnlyDisk } from '../../../log/inspect/read-only-disk.ts';
 import { DirectoryOwner } from '../../shared/directory-owner.ts';
 import { CommandError } from '../../shared/exit.ts';
@@ -51,7 +53,7 @@ function saveToArchive(access: ArchiveAccess, cluster: ClusterSource, client: Cl
       throw new CommandError(message, { code: 'STORE', hint });
     }
     const ownArchive = (status && archiveUrlOf(status)) ?? NO_ARCHIVE;
-    const kind = source.isDrill && { isDrill: source.isDrill };
+    const kind = restoreKindOf(source);
     const identity = { cluster: source.cluster, partitions: source.partitions, limits: source.limits, earlier: [], ownArchive, ...kind };
     const archive = await createArchive(store, { ...identity, ...ancestryField(await source.ancestry?.()) }, { key });
     const { result: saved, added } = await withReporter(source, client, (onEvent) =>

@@ -34,7 +34,7 @@ export async function earlierRunsOf(partition: Partition, signal: AbortSignal): 
       if (key === resumeKeyOf(cluster)) return { unfinished: [], clean: runs.clean, abandoned };
     }
   }
-  // A cluster that was restored without a pause has no resume key either, and only a directory records the pause.
+  // A cluster that was restored without a pause has no resume key either, and older backups do not record the pause.
   const neverServed = predecessor.wasPaused || hasRecord || old.lastOffset <= predecessor.fork;
   if (neverServed && runs.stateOf(predecessor.cluster) === 'absent') runs.add({ ...predecessor, kind: 'begun' });
   const unfinished = runs.unfinished.filter((source) => !abandoned.some((one) => one.cluster === source.cluster));

@@ -87,7 +87,7 @@ async function sourceOf(
   }
   const histories = directories.length === 0 ? [] : (await surveyWithProgress(directories, client)).histories;
   const earlier = ancestry[ancestry.indexOf(ancestor) + 1];
-  const wasPaused = directories.some(({ origin }) => origin.kind === 'node' && origin.genesis.paused === true);
+  const wasPaused = [archive?.identity, ...directories.map(({ restoreKind }) => restoreKind)].some((kind) => kind?.wasPaused);
   const partitions: SourcePartition[] = [];
   for (const [at, fork] of ancestor.forks.entries()) {
     const salvaged = histories[at] && withRecordedProof(histories[at], directories);

@@ -1,5 +1,6 @@
 // Opens the archives of a node on first use: the configured one, and those with earlier history. A failed attempt is
 // not remembered, so the node recovers when the store or a key file does.
+
 import type { Timers } from '../../../consensus/ports/timers.ts';
 import { defined } from '../../../consensus/vocabulary/assert.ts';
 import type { Genesis, LogBase } from '../../../consensus/vocabulary/types.ts';
@@ -12,6 +13,7 @@ import type { ObjectStore, StoreError, StoreSettings } from '../../../log/archiv
 import { openStore } from '../../../log/archive/stores/open-store.ts';
 import { NEW_URL } from '../../../log/archive/write/chunk-writer.ts';
 import { type Ancestry, ancestryField } from '../../../log/format/ancestry.ts';
+import { restoreKindIn } from '../../../log/format/restore-kind.ts';
 import type { ArchiveAccess, ArchiveSource, RecordedArchive } from '../../../log/identity/archive-source-file.ts';
 import type { ArchiveConfig, HistoryConfig } from './archive-config.ts';
 
@@ -105,8 +107,7 @@ export class ArchiveConnections {
           const earlier = await this.#links(context, others);
           const { genesis, ancestry } = this.#options;
           const identity = { cluster, partitions, limits, earlier, ownArchive: config.settings.url };
-          const kind = genesis.drill && { isDrill: genesis.drill };
-          return createArchive(await store(), { ...identity, ...kind, ...ancestryField(ancestry?.()) }, { key });
+          return createArchive(await store(), { ...identity, ...restoreKindIn(genesis), ...ancestryField(ancestry?.()) }, { key });
         },
       });
       // A follower rarely uploads, so a rolling restart would otherwise spread read-only credentials to every node.

@@ -1,6 +1,7 @@
 // Downloads the newest usable snapshot of each partition of an archive, and the entries after it, into a temporary data
 // directory. `backup save --from-data` then treats that directory as it treats a backup. Unlike a restore, this keeps
 // the trailing entries without transactions, and stops at an unusable chunk instead of failing.
+
 import type { Disk } from '../../../consensus/ports/disk.ts';
 import type { PartitionStorage } from '../../../consensus/ports/partition-storage.ts';
 import type { SnapshotStore } from '../../../consensus/ports/snapshot-store.ts';
@@ -13,6 +14,7 @@ import { BACKUP_NODE } from '../../backup/saving.ts';
 import { type DataDirectory, openDataDirectory } from '../../data-directory.ts';
 import { ancestryField } from '../../format/ancestry.ts';
 import { baseOf, logEndAfter } from '../../format/log-end.ts';
+import { restoreKindOf } from '../../format/restore-kind.ts';
 import type { Archive } from '../archive-types.ts';
 import { type ChunkWalk, UnusableChunkError, unlessUnusable } from './chunk-walk.ts';
 import { PACKED_BEYOND_CHUNKS } from './derived-check.ts';
@@ -75,7 +77,7 @@ export async function stageArchive(archive: Archive, options: StagingOptions): P
     data: DATA,
     partitions: described,
     ...ancestryField(archive.identity.ancestry),
-    ...(archive.identity.isDrill && { isDrill: archive.identity.isDrill }),
+    ...restoreKindOf(archive.identity),
   };
   return { directory: await SalvagedDirectory.ofBackup({ disk, path, manifest }, archive.url, goal), partitions };
 }

@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
+import { pathToFileURL } from 'node:url';
 import { fund, startSite } from '../../support/lost-site.ts';
 import { commandsOf, temporaryDirectory, until } from '../../support/processes.ts';
 import { connectTo, reconcile, restorePaused, saveBackup } from '../../support/reconciliation.ts';
@@ -75,11 +76,13 @@ test('a cluster that was never reconciled passes that on', LONG, async (context)
   const { site, first, save } = await twoClusters(context);
   const backup = await save('untouched');
   await site.accounts.transfer(fund('resubmitted', 'bob', 1n));
+  const [later, archive] = [await save('later'), pathToFileURL(`${backup}-archive`).href];
+  assert.equal((await site.run('backup', 'save', archive)).code, 0);
   await site.cluster.stop('SIGKILL');
-  for (const source of [backup, site.cluster.dataDirectory('n1')]) {
+  for (const source of [later, archive, backup, site.cluster.dataDirectory('n1')]) {
     const third = await restored(context, backup);
     await third.apply(source);
-    assert.match((await third.run('resume')).err, /NOT_READY: .*partition 1 is unfinished/);
+    assert.match((await third.run('resume')).err, /NOT_READY: .*partition 1 is unfinished/, source);
     await third.apply(first);
     await third.checkResumes();
   }

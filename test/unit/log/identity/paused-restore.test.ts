@@ -32,10 +32,10 @@ test('the files of a drill are read as a paused drill', async () => {
     assert.throws(() => parseGenesis(invalid, clusterIdOf), /drill must be absent/);
 });
 
-test('the manifest and the archive of a drill are read as those of a drill', async () => {
+test('the manifest and the archive of a drill are read as those of a paused drill', async () => {
   const fixture = resolve('test/fixtures/drill-3');
-  assert.equal((await readManifest(nodeDisk(), fixture))?.isDrill, true);
-  assert.equal(decodeIdentity(await readFile(`${fixture}/archive.json`), { key: undefined, url: fixture }).isDrill, true);
+  const identity = decodeIdentity(await readFile(`${fixture}/archive.json`), { key: undefined, url: fixture });
+  for (const kind of [identity, await readManifest(nodeDisk(), fixture)]) assert.deepEqual([kind?.wasPaused, kind?.isDrill], [true, true]);
 });
 
 test('the resume key has half of the cluster id', () => {
