@@ -14,7 +14,7 @@ import * as marketplace from '../../../client-sdk/examples/recipes/marketplace-c
 import * as refunds from '../../../client-sdk/examples/recipes/partial-refund.ts';
 import { markOrder, markPayment, migrate } from '../../../client-sdk/examples/recipes/upgrading.ts';
 import { legacyExample, scopedAdvice } from '../../support/legacy-recipes.ts';
-import { commandInProcess, commandsOf, startCluster, until } from '../../support/processes.ts';
+import { commandInProcess, commandsOf, SETTLE_MS, startCluster, until } from '../../support/processes.ts';
 import { documentedRights, funded, PREFIX, RUN_AT } from '../../support/recipe-scenarios.ts';
 import { runImporter } from '../../unit/cmd/import/books/run-importer.ts';
 
@@ -53,7 +53,8 @@ async function legacyLedger(context: TestContext, role: 'writer' | 'scoped') {
   const admin = testing.ledger.accounts();
   const connect = async (name: string, as = role, rights = documentedRights().get(name)) => {
     if (as === 'scoped') await admin.grant({ key: name, name, keyPrefix: PREFIX, ...rights });
-    const client = await Ledgerline.connect(testing.url, { onBehalfOf: { name, role: as } });
+    // Hundreds of concurrent calls share one thread with the ledger.
+    const client = await Ledgerline.connect(testing.url, { onBehalfOf: { name, role: as }, defaultDeadlineMs: SETTLE_MS });
     clients.push(client);
     return client;
   };
@@ -156,7 +157,7 @@ for (const role of ['writer', 'scoped'] as const) {
       const more = Array.from({ length: 210 }, (_, at) => order(`more${at}`, 10n));
       await Promise.all(more.map((each) => legacy.checkout(old, each.id, each)));
       await admin.update({ key: 'close', id: 'wallets:alice', status: 'closed' });
-      const interrupted = await Ledgerline.connect(testing.url);
+      const interrupted = await Ledgerline.connect(testing.url, { defaultDeadlineMs: SETTLE_MS });
       const crash = testing.beforeNextCommit(async () => void interrupted.close());
       await assert.rejects(migrate(interrupted, prefix));
       await crash;
