@@ -1,4 +1,4 @@
-// The client of the last release pays through each form that the SDK now refuses. A service that is upgraded and
+// The last release pays through each form that the SDK now refuses. A service that is upgraded and
 // retries must not pay again, and a replay must bring each payment back.
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
@@ -7,7 +7,8 @@ import { memoryLedger } from '@ledgerline/client/testing';
 import { listOf } from '../../support/account-history.ts';
 import { expiryOf, startSite } from '../../support/lost-site.ts';
 import { needs } from '../../support/prerequisites.ts';
-import { booksOf } from '../../support/reconciliation.ts';
+import { MAIN, READY_MS } from '../../support/processes.ts';
+import { booksOf, connectTo } from '../../support/reconciliation.ts';
 import { KEYLESS_TYPES, REFUSED_FORMS, type RefusedForm, sendRefusedForms } from '../../support/refused-forms.ts';
 import { LAST_RELEASE, releasedVersion } from '../../support/released.ts';
 import { collectWarnings } from '../../support/warnings.ts';
@@ -21,10 +22,21 @@ async function bankOf(t: TestContext) {
   return memory;
 }
 
-async function payWithRelease(t: TestContext, url: string): Promise<void> {
+/** A node of the last release, in which its client has paid. `upgrade` restarts it with this build. */
+async function paidWithRelease(t: TestContext) {
   collectWarnings(t);
-  await using released = await (await releasedVersion(LAST_RELEASE)).Ledgerline.connect(url);
+  const { main, Ledgerline: Released } = await releasedVersion(LAST_RELEASE);
+  let program = main;
+  const site = await startSite(t, { program: () => program, restored: { program: () => MAIN } });
+  await using released = await Released.connect(site.cluster.url, { deadlineMs: READY_MS, defaultDeadlineMs: READY_MS });
   await sendRefusedForms(released);
+  async function upgrade(): Promise<Ledgerline> {
+    await site.cluster.kill('n1', 'SIGTERM');
+    program = MAIN;
+    site.cluster.startNode('n1');
+    return connectTo(t, site.cluster, { reconcile: false });
+  }
+  return { site, upgrade };
 }
 
 /** The transactions that callers have made, without voids and expiries. */
@@ -52,8 +64,7 @@ async function sendAndFollowHint(ledger: Ledgerline, name: string, { key, send, 
 }
 
 test('a service that follows the hint never repeats a payment of the last release', OPTIONS, async (t) => {
-  const { ledger, url } = await bankOf(t);
-  await payWithRelease(t, url);
+  const ledger = await (await paidWithRelease(t)).upgrade();
   const { length } = await writesOf(ledger);
   for (const [name, form] of Object.entries(REFUSED_FORMS)) {
     // The function of `transact` runs after the SDK's checks, and a retry gets its stored result.
@@ -74,8 +85,7 @@ test('a service that follows the hint makes each payment that was never made', a
 });
 
 test('a replay brings back each payment of the last release', OPTIONS, async (t) => {
-  const site = await startSite(t);
-  await payWithRelease(t, site.cluster.url);
+  const { site } = await paidWithRelease(t);
   for (const hold of ['zero', 'unset-expiry']) await expiryOf(site.accounts, hold);
   // Without legs, the value date is only the time of the commit.
   const contentOf = async () =>
