@@ -94,7 +94,7 @@ test('a move without `fromManifests` fails, and payments continue', async () => 
   await payments.more();
 });
 
-test('the corrected move keeps the volumes, CA, tokens, level and addresses', async () => {
+test('the corrected move keeps the volumes, CA, tokens and addresses', async () => {
   const kept = async () => [
     await fieldOf('metadata.uid', 'pvc'),
     await fieldOf('spec.clusterIP', 'services'),

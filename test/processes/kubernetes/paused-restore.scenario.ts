@@ -1,6 +1,6 @@
 // Follows docs/operating/kubernetes-restore.md: a drill beside a live release, and then the four steps of a recovery
 // whose source lacks the last transactions. The recovery replays them. The drill resubmits instead, with the commands
-// of 0.7.0, whose chart must accept all values. Each step continues from the previous one.
+// of the last release, whose chart must accept all values. Each step continues from the previous one.
 
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
@@ -32,7 +32,7 @@ let pool: ReturnType<typeof postgres.server.pool>;
 let receiver: Awaited<ReturnType<typeof startReceiver>>;
 let stream: Awaited<ReturnType<typeof startStream>>;
 let from: string;
-/** The files of 0.7.0. */
+/** The files of the last release. */
 let released: string;
 let values: object;
 let tls: Awaited<ReturnType<Namespace['tlsFiles']>>;
@@ -181,7 +181,7 @@ test('a paused restore pays every order once', async (context) => {
   const reconciles = commandsOf('2-reconcile').filter((line) => line.includes('ledgerline reconcile'));
   const [withArchive = '', withClaims = '', replay = ''] = reconciles;
 
-  await step('a drill resubmits as in 0.7.0, leaves production paying, and starts no feed', drill);
+  await step('a drill resubmits, leaves production paying, and starts no feed', drill);
 
   await step('the restore is paused, although the drill still runs, and the mirror rewinds', async () => {
     const to = [`1:${await makeLostOrder()}`];
