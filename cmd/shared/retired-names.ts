@@ -26,6 +26,7 @@ export const RETIRED_FLAGS: readonly RetiredFlag[] = [
   { name: 'strict-level', type: 'string', unsafe: LOWER_LEVELS, commands: WITH_LEVEL },
   { name: 'rewind-events', type: 'boolean', unsafe: OFF, commands: ['webhook run', 'publish run'] },
   { name: 'check', type: 'boolean', unsafe: OFF, commands: ['publish status'] },
+  { name: 'restore-version', type: 'string', unsafe: [], commands: ['kubernetes prepare'] },
 ];
 
 export const RETIRED_VARIABLES: readonly RetiredVariable[] = [

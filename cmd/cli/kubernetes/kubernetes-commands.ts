@@ -13,7 +13,7 @@ export const PREPARE = command('prepare', 'Create the bootstrap record of a rele
   replicas: { ...text('The value replicas'), demandOption: true },
   issuer: text('The value tls.issuerRef.name'),
   restore: text('The value restore, in JSON'),
-  'restore-version': { ...text('Makes an earlier image refuse a restore that it would misread'), choices: ['2', '3'] },
+  'needs-image': { ...text('The oldest image that is safe with the chart. An earlier one refuses it'), choices: ['0.9.0'] },
 });
 
 const CONFIG = { config: { ...text('Configuration of the node, as for serve'), demandOption: true } } as const;

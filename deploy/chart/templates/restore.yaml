@@ -107,15 +107,13 @@ spec:
             - prepare
             - {{ print "--config-text=" (include "ledgerline.nodeConfig" . | fromYaml | toJson) | quote }}
             - --replicas={{ .Values.replicas }}
+            {{- /* An earlier image refuses this flag. It would need options for its safe behaviour, which are not set. */}}
+            - --needs-image=0.9.0
             {{- with (.Values.tls.issuerRef).name }}
             - {{ print "--issuer=" . | quote }}
             {{- end }}
             {{- if $restore }}
             - {{ print "--restore=" (toJson $restore) | quote }}
-            {{- /* An earlier image would not pause, or not record that this is a drill. */}}
-            {{- if or (not $restore.reconciled) $restore.drill }}
-            - --restore-version=3
-            {{- end }}
             {{- end }}
           env:
             {{- include "ledgerline.restore.firstNodeEnv" . | nindent 12 }}

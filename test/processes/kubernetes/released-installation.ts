@@ -11,6 +11,7 @@ import { Payments } from './harness/payments.ts';
 import { startS3 } from './harness/services.ts';
 
 const TIMEOUT = '--timeout=15m';
+const SERVERS = 'app.kubernetes.io/component in (node,gateway)';
 
 /** `scenario` is the name of the calling scenario, which is also its namespace. It runs the commands of `page`. */
 export async function checkInstallation(
@@ -36,22 +37,27 @@ export async function checkInstallation(
   const payments = await Payments.start(scope, ledger);
   const crl = () => ns.kubectl('get', 'configmap/ledger-crl', '-o', 'jsonpath={.data}');
   const paysWith = async ({ repository, tag }: Image) => {
-    const selector = ['-l', 'app.kubernetes.io/component in (node,gateway)', '--field-selector=status.phase=Running'];
+    const selector = ['-l', SERVERS, '--field-selector=status.phase=Running'];
     const images = await ns.kubectl('get', 'pods', ...selector, '-o', 'jsonpath={.items[*].spec.containers[0].image}');
     assert.deepEqual(images.split(' '), Array(4).fill(`${repository}:${tag}`));
     await payments.more();
   };
 
-  await step('takes this chart with its own image and values', async () => {
-    const before = await crl();
-    await ns.upgrade('ledger', { tls: { revoke: { shop: 'leaked' } } }, '--reuse-values', TIMEOUT);
-    assert.doesNotMatch(await ns.kubectl('logs', 'job/ledger-rollout'), /replacing/);
-    assert.notEqual(await crl(), before);
+  await step('refuses this chart with its own image, and replaces no pod', async () => {
+    const pods = () => ns.kubectl('get', 'pods', '-l', SERVERS, '-o', 'jsonpath={.items[*].metadata.uid}');
+    const before = await pods();
+    await assert.rejects(ns.upgrade('ledger', {}, '--reuse-values', TIMEOUT), /ledger-prepare/);
+    assert.match(await ns.kubectl('logs', 'job/ledger-prepare'), /Unknown arguments: needs-image/);
+    assert.equal(await pods(), before);
+    await paysWith(released);
   });
 
   await step('upgrades in place, also if Helm waits as in Flux and Terraform', async () => {
-    await ns.upgrade('ledger', { image, ipv6: true, commonLabels: { team: 'payments' } }, '--reuse-values', '--wait', TIMEOUT);
+    const before = await crl();
+    const changes = { image, ipv6: true, commonLabels: { team: 'payments' }, tls: { revoke: { shop: 'leaked' } } };
+    await ns.upgrade('ledger', changes, '--reuse-values', '--wait', TIMEOUT);
     await paysWith(image);
+    assert.notEqual(await crl(), before);
   });
 
   await step('rolls back, and keeps a later revocation', async () => {

@@ -1,10 +1,12 @@
 // What the chart renders for the bootstrap record and for a restore.
 import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
 import { describe, test } from 'node:test';
 import { exportAddress } from '../../../cmd/install/kubernetes/export-volume.ts';
 import { ISSUER_ANNOTATION } from '../../../cmd/install/kubernetes/upgrade-checks.ts';
 import { yamlIn } from '../../support/page.ts';
 import { needs } from '../../support/prerequisites.ts';
+import { LAST_RELEASE, releasedVersion } from '../../support/released.ts';
 import { environmentOf, find, type Manifest, render } from './chart-rendering.ts';
 
 const image = { repository: 'ledgerline' };
@@ -45,6 +47,7 @@ describe('a restore with the chart', { skip: needs('Helm') }, () => {
     const manifests = render({ image, archive, replicas: 5, tls: { issuerRef: { name: 'company' } } });
     assert.deepEqual(find(manifests, 'Job/ledger-prepare').spec.template.spec.containers[0].args.slice(3), [
       '--replicas=5',
+      '--needs-image=0.9.0',
       '--issuer=company',
     ]);
     assert.equal(find(manifests, 'StatefulSet/ledger').metadata.annotations[ISSUER_ANNOTATION], 'company');
@@ -100,10 +103,14 @@ describe('a restore with the chart', { skip: needs('Helm') }, () => {
     assert.ok(urlsOf({ archive, restore }).every((url) => url.endsWith(':7401')));
   });
 
-  test('passes a flag that an earlier image refuses unless a recovery is reconciled', () => {
-    const hasFlag = (value: object) =>
-      argsOf(find(render({ image, archive, restore: value }), 'Job/ledger-prepare')).includes('--restore-version=3');
-    assert.deepEqual([restore, { ...drill.restore, reconciled: true }, { ...restore, reconciled: true }].map(hasFlag), [true, true, false]);
+  test('stops at the first hook with the image of the last release', { skip: needs('the release history') }, async () => {
+    const { main } = await releasedVersion(LAST_RELEASE);
+    for (const values of [{ archive }, { archive, restore }, { archive, restore: { ...restore, reconciled: true } }, drill]) {
+      const args = argsOf(find(render({ image, ...values }), 'Job/ledger-prepare'));
+      const { status, stderr } = spawnSync(process.execPath, [main, ...args], { env: {}, encoding: 'utf8' });
+      assert.equal(status, 2);
+      assert.match(stderr, /Unknown arguments: needs-image/);
+    }
   });
 
   test('exports a claim that returns during the pause', () => {
