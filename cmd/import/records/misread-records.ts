@@ -1,5 +1,5 @@
 // Omits the records that were imported while their file was read as Windows-1252, as releases up to 0.8.0 guessed it.
-// Their true encoding gives them other keys, under which they would commit again.
+// Their true encoding, or a conversion to UTF-8, gives them other keys, under which they would commit again.
 import iconv from 'iconv-lite';
 import { KEY_BYTES_MAX } from '../../../consensus/vocabulary/limits.ts';
 import { ignoring } from '../../shared/assets.ts';
@@ -13,6 +13,9 @@ import type { RowCounts } from './import-survey.ts';
 const LOOKUPS_IN_FLIGHT_MAX = 64;
 /** Further records are omitted without a note. */
 const REPORTED_MAX = 20;
+/** The encodings whose words could pass for Windows-1252. A file in Unicode may have been converted from one. */
+const MISREAD_ENCODINGS = ['windows-1250', 'windows-1254', 'windows-1257', 'iso-8859-2'];
+const NON_ASCII = /[^ -~]/;
 
 export interface MisreadOptions extends Pick<ImportPlan, 'keyFields' | 'partition'> {
   /** For messages. */
@@ -37,12 +40,15 @@ export class MisreadRecords {
 
   /** One pass over the file, without those records. */
   without(records: AsyncIterable<readonly ImportLine[]>): AsyncIterable<readonly ImportLine[]> {
-    const { encoding } = this.#options;
-    return encoding === WINDOWS_1252 || /^(?:utf|ucs)/.test(encoding.name) ? records : this.#filter(records);
+    return this.#options.encoding === WINDOWS_1252 ? records : this.#filter(records);
   }
 
   async *#filter(records: AsyncIterable<readonly ImportLine[]>): AsyncGenerator<readonly ImportLine[]> {
     for await (const items of records) {
+      if (!items.some((item) => item.kind === 'record' && NON_ASCII.test(item.data))) {
+        yield items;
+        continue;
+      }
       const kept: ImportLine[] = [];
       for (let at = 0; at < items.length; at += LOOKUPS_IN_FLIGHT_MAX) {
         const page = items.slice(at, at + LOOKUPS_IN_FLIGHT_MAX);
@@ -55,14 +61,15 @@ export class MisreadRecords {
 
   /** `undefined` if the record was imported. One that paid nothing is a bad line, or the import would succeed. */
   async #checked(record: ImportRecord): Promise<ImportLine | undefined> {
-    const key = this.#misreadKey(record);
-    if (key === undefined) return record;
-    const use = this.#uses.get(key) ?? this.#lookUp(key, record);
-    this.#uses.set(key, use);
-    const kind = await use;
-    if (kind !== 'void') return kind === 'committed' ? undefined : record;
-    const reason = `its key in Windows-1252, '${key}', was declined or voided (remove the row, or give it a new id if it is still unpaid)`;
-    return { kind: 'bad', line: record.line, reason };
+    for (const key of this.#misreadKeys(record)) {
+      const use = this.#uses.get(key) ?? this.#lookUp(key, record);
+      this.#uses.set(key, use);
+      const kind = await use;
+      if (kind === 'committed') return undefined;
+      const reason = `its key in Windows-1252, '${key}', was declined or voided (remove the row, or give it a new id if it is still unpaid)`;
+      if (kind === 'void') return { kind: 'bad', line: record.line, reason };
+    }
+    return record;
   }
 
   async #lookUp(key: string, { line }: ImportRecord): Promise<Use> {
@@ -76,16 +83,21 @@ export class MisreadRecords {
     return 'committed';
   }
 
-  /** `undefined` if both readings give the same key, or if the record has no valid one. */
-  #misreadKey(record: ImportRecord): string | undefined {
+  /** None if every reading gives the same key, or if the record has no valid one. */
+  #misreadKeys(record: ImportRecord): string[] {
     const { keyFields, encoding, counts, keyPrefix } = this.#options;
     try {
       const parts = untrimmedKeyParts(record, keyFields);
-      const misread = parts.map((part) => iconv.decode(iconv.encode(part, encoding.name), WINDOWS_1252.name));
-      const [own, key = ''] = [parts, misread].map((texts) => keyPrefix + keyOf(texts.map(trimmed), counts.of(record)));
-      return key === own || key === '' || Buffer.byteLength(key) > KEY_BYTES_MAX ? undefined : key;
+      if (!NON_ASCII.test(parts.join())) return [];
+      const reread = (written: string, read: string) => parts.map((part) => iconv.decode(iconv.encode(part, written), read));
+      const keyFor = (texts: readonly string[]) => keyPrefix + keyOf(texts.map(trimmed), counts.of(record));
+      const names = /^(?:utf|ucs)/.test(encoding.name)
+        ? MISREAD_ENCODINGS.filter((name) => reread(name, name).join() === parts.join())
+        : [encoding.name];
+      const keys = new Set(names.map((name) => keyFor(reread(name, WINDOWS_1252.name))));
+      return [...keys].filter((key) => key !== keyFor(parts) && key !== '' && Buffer.byteLength(key) <= KEY_BYTES_MAX);
     } catch (error) {
-      if (error instanceof RangeError) return undefined;
+      if (error instanceof RangeError) return [];
       throw error;
     }
   }

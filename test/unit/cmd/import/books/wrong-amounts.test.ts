@@ -74,7 +74,7 @@ test('a file that is not UTF-8 is refused with its line, also with --skip-bad', 
   }
 });
 
-test('a row that was imported as Windows-1252 is not sent again in its true encoding', async () => {
+test('a row that was imported as Windows-1252 is not sent again in its true encoding, or in UTF-8', async () => {
   const postings = (id: string, amount: string) => `${id};2026-01-31;bank;-${amount}\n${id};2026-01-31;shop;${amount}\n`;
   const cases = [
     ['--transfers', CZECH, 'Němec;bank;shop;300,00\n'],
@@ -88,6 +88,7 @@ test('a row that was imported as Windows-1252 is not sent again in its true enco
     const { committed, notes } = await imports(`${flags} --encoding windows-1250`, iconv.encode(content + added, 'windows-1250'));
     assert.deepEqual([committed, balance('shop')], [1, 32_100n], flags);
     assert.match(notes, /line \d: it is not sent, because it was imported as Windows-1252/);
+    assert.deepEqual([(await imports(`${flags}`, content + added)).committed, balance('shop')], [0, 32_100n], flags);
   }
 });
 
