@@ -100,6 +100,13 @@ function change(args: ArgumentsOf<typeof REVOKE>, context: CommandContext, grant
     }
     // Partitions without the grant would only lengthen the output.
     const affected = changes.filter(({ previous }) => previous !== undefined);
+    const isWholeLedger = partitions.length === ledger.partitions;
+    // A misspelled name leaves the caller's rights in force. After a restore, the replay may have revoked them.
+    if (grant === undefined && isWholeLedger && !args.reconcile && changes.every(hasFoundNothing))
+      throw new CommandError(`'${name}' has no grant, so nothing was revoked`, {
+        code: 'NOT_FOUND',
+        hint: 'check the name with `ledgerline grants list`, and use a new key. A grant limits only a caller with the role scoped',
+      });
     report(client, affected.length > 0 ? affected : changes, { name, grant });
     for (const { grants } of changes)
       if (grant !== undefined) for (const warning of warningsAbout(grant, grants)) render.note(`warning: ${warning}`);
@@ -118,6 +125,10 @@ interface Change {
   /** All grants before the write. */
   readonly grants: readonly AccountGrant[];
   readonly previous: AccountGrant | undefined;
+}
+
+function hasFoundNothing({ receipt, previous }: Change): boolean {
+  return !receipt.duplicate && previous === undefined;
 }
 
 async function changeIn(

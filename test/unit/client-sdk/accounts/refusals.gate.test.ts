@@ -53,7 +53,7 @@ describe('account writes', () => {
           : ledger.accounts().reverse({ key: code, of: 'x' }),
       );
       assert.deepEqual([error.code, error.outcome], [code, 'none']);
-      assert.match(error.hint, /the same key/);
+      assert.match(error.hint, code === 'TOO_LATE' ? /do not extend its limit.*resolve\(error\.key\)/ : /the same key/);
       assert.doesNotMatch(error.hint, /unused/);
     }
   });

@@ -39,6 +39,9 @@ test('an overlapping key prefix, an inner asterisk and an unknown name are warni
     );
   await out('grants revoke other');
   assert.equal((await run('grants set second --partition 1 --key-prefix cards:')).err, '');
+  const misspelled = await run('grants revoke card');
+  assert.equal(misspelled.code, 1);
+  assert.match(misspelled.err, /NOT_FOUND: 'card' has no grant/);
   const { code, err } = await run('grants revoke card --partition 2');
   assert.equal(code, 0);
   assert.match(err, /partition 2 has no grant 'card', so nothing was revoked: see `ledgerline grants list --partition 2`/);
