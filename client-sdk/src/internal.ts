@@ -81,4 +81,5 @@ export { isTransientError as isTransientSqliteError } from './stores/sqlite-libr
 export { isInvalidRefund, specificRefundHint } from './submit/account-errors.ts';
 export { singleOperation } from './submit/account-input.ts';
 export { COMPACTED_ATTEMPT_HINT } from './submit/earlier-attempts.ts';
+export { isStoredRefusal } from './submit/stored-refusal.ts';
 export { OVERTAKING_CHANNEL } from './transact/key-queues.ts';

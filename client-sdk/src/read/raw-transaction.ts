@@ -10,7 +10,7 @@ import { type TransactionPosition, withoutOutcome } from './committed-transactio
 /** An internal option of a tail without a filter. With `true`, an unscoped caller gets `RawTransaction`s. */
 export const RAW_TRANSACTIONS = Symbol.for('ledgerline.rawTransactions');
 
-export interface RawTransaction extends TransactionPosition, Pick<CommittedTransaction, 'type' | 'key' | 'data' | 'isVoid'> {
+export interface RawTransaction extends TransactionPosition, Pick<CommittedTransaction, 'type' | 'key' | 'data' | 'deltas' | 'isVoid'> {
   readonly outcome: Outcome | undefined;
   /** With `assets: true`, the assets of the accounts in all legs and holds of its entry. */
   readonly entryAssets: ReadonlyMap<ByteString, ByteString>;

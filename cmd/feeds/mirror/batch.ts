@@ -1,6 +1,6 @@
 // Converts consecutive transactions to the rows of one database transaction. Every value comes from the log, so a batch
 // depends on no earlier one, and nothing in memory can disagree with the database after a rollback.
-import { type ByteString, byteStringOf, type RawTransaction } from '@ledgerline/client/internal';
+import { type ByteString, byteStringOf, isStoredRefusal, type RawTransaction } from '@ledgerline/client/internal';
 import type { Outcome, OutcomeAccount, OutcomeChange, OutcomeHold, TransactionRef } from '#model/outcome.js';
 import { ACCOUNT_STATUSES } from '../../../consensus/vocabulary/accounts.ts';
 import { defined } from '../../../consensus/vocabulary/assert.ts';
@@ -178,15 +178,16 @@ export class Batch {
     return defined(this.#partitions[partition - 1], 'a partition of the cluster');
   }
 
-  #addTransaction({ partition, offset, key, type, isVoid, timestamp, data, outcome }: RawTransaction): void {
+  #addTransaction({ partition, offset, key, type, isVoid, timestamp, data, deltas, outcome }: RawTransaction): void {
     const { decline, effectiveAt = timestamp, caller, tags = '', reverses, partlyReverses, reinstates } = outcome ?? {};
+    const hasNoEffect = isVoid || isStoredRefusal({ type, data, deltas, legs: outcome?.legs, holds: outcome?.holds });
     this.transactions.add((row) =>
       row
         .integer('partition', partition)
         .bigint('log_offset', offset)
         .text('key', sqlKey(key))
         .text('type', sqlText(byteStringOf(type)))
-        .text('status', decline !== undefined ? 'declined' : isVoid ? 'void' : 'committed')
+        .text('status', decline !== undefined ? 'declined' : hasNoEffect ? 'void' : 'committed')
         .text('decline_reason', decline?.reason ?? null)
         .timestamptz('committed_at', timestamp)
         .timestamptz('effective_at', effectiveAt)

@@ -63,10 +63,12 @@ export async function rewindMirror(forks: readonly Fork[], options: RewindOption
 async function lastSurvivor({ partition, offset, mirroredOffset }: Fork, options: RewindOptions): Promise<number> {
   const { ledger, checkpoints, transactionsMax, signal } = options;
   const last = Math.min(mirroredOffset, await ledger.committedOffset({ partition, signal }));
+  // An older row can have `committed` for a refused `transact`. The other columns identify the transaction.
+  const ignored = [...BACKFILLED_COLUMNS, 'status'];
   for (let from = offset + 1; from <= last; ) {
     const batch = new Batch(checkpoints, transactionsMax);
     await readBatch(batch, { partition, from, to: last }, options);
-    const compared = { ...options, batch, partition, from, to: from + batch.transactions.count - 1, ignored: BACKFILLED_COLUMNS };
+    const compared = { ...options, batch, partition, from, to: from + batch.transactions.count - 1, ignored };
     const [[transaction], [posting]] = [await differingRows('transactions', compared), await differingRows('postings', compared)];
     const differing = [transaction, posting].flatMap((row) => (row === undefined ? [] : Number(row.log_offset)));
     if (differing.length > 0) return Math.min(...differing) - 1;

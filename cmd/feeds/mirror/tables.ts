@@ -22,7 +22,7 @@ export const TABLES: Readonly<Record<string, Table>> = {
       log_offset: ['bigint NOT NULL', 'The offset of the transaction.'],
       key: [ID, 'The idempotency key. A generated key has the form `[generated:HEX]`.'],
       type: ['text NOT NULL', 'The type of the transaction, or `ledgerline.void` for a decline or a void.'],
-      status: ['text NOT NULL', '`committed`, `declined` or `void`.'],
+      status: ['text NOT NULL', '`committed`, `declined` or `void`. A `transact` that refused or wrote nothing is `void`.'],
       decline_reason: ['text', 'The [reason](errors.md#decline-reasons), if the status is `declined`.'],
       committed_at: ['timestamptz NOT NULL', 'The timestamp that the leader assigned before the commit.'],
       effective_at: ['timestamptz NOT NULL', 'The value date, which defaults to `committed_at`.'],

@@ -7,7 +7,7 @@ import { after, before, describe, type TestContext, test } from 'node:test';
 import { memoryLedger } from '@ledgerline/client/testing';
 import { parse } from 'csv-parse/sync';
 import { Random } from '../../../cmd/shared/random.ts';
-import { MirrorDatabase } from '../../support/mirror.ts';
+import { MirrorDatabase, openAccounts } from '../../support/mirror.ts';
 import { readPage } from '../../support/page.ts';
 import { TestPostgres } from '../../support/postgres.ts';
 import { JOURNAL, JOURNAL_BALANCES, needs } from '../../support/prerequisites.ts';
@@ -44,6 +44,24 @@ describe('reports from a mirror', { skip: needs('PostgreSQL') }, () => {
     postgres = await TestPostgres.start(cleanups);
   });
   after(() => cleanups.run());
+
+  test('the status of a row is that of `accounts.transaction`, also for a refused `transact`', async () => {
+    await using testing = await memoryLedger();
+    const { ledger } = testing;
+    const leg = { from: 'a', to: 'b', amount: 1n };
+    await openAccounts(ledger);
+    await ledger.transact({ type: 'order', key: 'refused' }, (decision) => decision.refuse('no'));
+    await ledger.transact({ type: 'order', key: 'empty' }, () => 'nothing');
+    await ledger.transact({ type: 'order', key: 'paid' }, (decision) => void decision.transfer(leg));
+    await ledger.accounts().transfer({ type: 'transact.answer', key: 'disguised', ...leg });
+    const db = await MirrorDatabase.create(postgres);
+    await db.succeeds(testing, 'run --once');
+    const expected = { refused: 'void', empty: 'void', paid: 'committed', disguised: 'committed' };
+    const rows = await db.rows('SELECT key, status FROM ledger.transactions WHERE log_offset > 1');
+    assert.deepEqual(Object.fromEntries(rows), expected);
+    for (const [key, status] of Object.entries(expected)) assert.equal((await ledger.accounts().transaction(key))?.status, status);
+    await db.succeeds(testing, 'verify');
+  });
 
   test('the queries of the page give the expected results', async (context) => {
     const start = Date.UTC(2026, 1, 2);
