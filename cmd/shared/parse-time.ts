@@ -11,7 +11,7 @@ import {
   wallClockInstants,
   zoneMinutes,
 } from '../../rpc/formats/time-zone.ts';
-import { usageError } from './exit.ts';
+import { CommandError, EXIT, usageError } from './exit.ts';
 import { parseEpoch } from './written-dates.ts';
 
 const EXAMPLES = 'write e.g. 14:03 (today), 2h (ago), 2026-12-23T14:03 or 2026-12-23T14:03Z; the default time zone is';
@@ -43,8 +43,13 @@ export interface TimeOptions {
   readonly name: string;
   /** Allows a future time, as for an upper bound. */
   readonly mayBeFuture?: boolean;
-  /** A time without a zone is UTC instead of local. Value dates are, because they must match those of an import. */
+  /**
+   * A date alone is UTC instead of local. Value dates are, because they must match those of an import. A time of day
+   * then needs a zone, unless its local reading is the same.
+   */
   readonly isUtc?: boolean;
+  /** The idempotency key of the write that sends the time. */
+  readonly key?: string | undefined;
   /** The zone that the user has chosen. It replaces both UTC and local time. */
   readonly timeZone?: TimeZone | undefined;
 }
@@ -68,9 +73,25 @@ export function parseTime(text: string, options: TimeOptions & { readonly now: n
       : 'is ambiguous: daylight saving time ended';
     throw usageError(`${name} '${text}' ${problem}`, `write ${both}`);
   }
+  if (isUtc && options.timeZone === undefined && needsZone(input, instant)) throw missingZoneError(text, options);
   if (instant > now + AHEAD_MS_MAX && !mayBeFuture)
     throw usageError(`${name} '${text}' is ${new Date(instant).toISOString()}, which is in the future`, examples);
   return instant;
+}
+
+/** Whether the input has a time of day without a zone, and its local reading differs from `inUtc`. */
+function needsZone(input: string, inUtc: number): boolean {
+  const { hour, zone } = DATE_TIME.exec(input)?.groups ?? {};
+  return hour !== undefined && zone === undefined && wallClockInstants(inUtc, LOCAL).instants.some((local) => local !== inUtc);
+}
+
+/** A write with a key may have committed already, with the time in UTC. */
+function missingZoneError(text: string, { name, key }: TimeOptions): CommandError {
+  const message = `${name} '${text}' has no time zone, and this machine is not on UTC`;
+  const advice = 'add Z for UTC or an offset such as +01:00, or set --time-zone or LEDGERLINE_TIME_ZONE';
+  if (key === undefined) return usageError(message, advice);
+  const hint = `${advice}. Keep the key, because an earlier attempt may have committed: it was read as UTC, so adding Z repeats that request. With another zone, KEY_REUSED means that the key has a result: check it with \`ledgerline accounts transaction\` before you use another key`;
+  return new CommandError(message, { exit: EXIT.outcomeUnknown, code: 'INVALID', hint });
 }
 
 /** Parses a relative time: `2h`, `1h30m` or `10 minutes ago`. */

@@ -12,7 +12,7 @@ import type { RangeFlags } from './account-commands.ts';
 const STATUSES: readonly AccountStatus[] = ['open', 'frozen', 'closed'];
 const USE_UNITS = 'nothing was sent: give the amount in the smallest unit with --units';
 
-type Zoned = Pick<TimeOptions, 'timeZone'>;
+type Zoned = Pick<TimeOptions, 'timeZone' | 'key'>;
 
 interface AmountFlags {
   readonly amount?: string | undefined;
@@ -153,17 +153,17 @@ export function parsePosition(text: string | undefined, options: TimeOptions): n
   return new Date(parseTime(text, { ...options, now: Date.now() }));
 }
 
-/** Without a time zone, a value date is in UTC. It may be in the future. */
-export function parseValueDate(text: string, name: string, { timeZone }: Zoned): Date {
-  return new Date(parseTime(text, { name, now: Date.now(), mayBeFuture: true, isUtc: true, timeZone }));
+/** Without a time zone, a date alone is in UTC. It may be in the future. */
+export function parseValueDate(text: string, name: string, { timeZone, key }: Zoned): Date {
+  return new Date(parseTime(text, { name, now: Date.now(), mayBeFuture: true, isUtc: true, timeZone, key }));
 }
 
 /** Parses a time that a write sends. One that depends on the clock would make a retry a different request. */
 export function parseFixedTime(text: string, name: string, context: Zoned): Date;
 export function parseFixedTime(text: string | undefined, name: string, context: Zoned): Date | undefined;
-export function parseFixedTime(text: string | undefined, name: string, { timeZone }: Zoned): Date | undefined {
+export function parseFixedTime(text: string | undefined, name: string, { timeZone, key }: Zoned): Date | undefined {
   if (text === undefined) return undefined;
-  const date = parseValueDate(text, name, { timeZone });
+  const date = parseValueDate(text, name, { timeZone, key });
   if (/^\s*(\d{4}[-/]|@?\d+\s*$)/.test(text)) return date;
   throw usageError(
     `${name} '${text}' has no date, so a retry could mean another time`,

@@ -51,7 +51,7 @@ export async function runUpdate(args: ArgumentsOf<typeof UPDATE>, context: Comma
 }
 
 export async function runClosePeriod(args: ArgumentsOf<typeof CLOSE_PERIOD>, context: CommandContext): Promise<ExitCode> {
-  const before = parseFixedTime(args.before, '--before', context);
+  const before = parseFixedTime(args.before, '--before', { timeZone: context.timeZone, key: args.dryRun ? undefined : args.key });
   if (args.dryRun) return withAccounts(args, context, (client) => previewClose(before.getTime(), client));
   const { key } = args;
   if (key === undefined) throw usageError('--key is missing', 'give an idempotency key, e.g. --key close-2026-01');

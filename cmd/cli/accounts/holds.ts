@@ -18,7 +18,7 @@ export async function runHold(args: ArgumentsOf<typeof HOLD>, context: CommandCo
   const id = maybeEither(args.holdId, args.id, { flag: '--id' }) ?? args.key;
   const typed = requiredAmount(args);
   const expiresInMs = args.expiresIn === undefined ? undefined : parseExpiry(args.expiresIn);
-  const expiresAt = parseFixedTime(args.expiresAt, '--expires-at', context);
+  const expiresAt = parseFixedTime(args.expiresAt, '--expires-at', { timeZone: context.timeZone, key: args.key });
   const least = args.atLeast === undefined ? undefined : parseSigned(args.atLeast, { flag: '--at-least', noun: 'amount' });
   if (expiresAt !== undefined && expiresInMs !== undefined)
     throw usageError('--expires-in and --expires-at are mutually exclusive', 'give one of them');
@@ -34,7 +34,7 @@ export async function runHold(args: ArgumentsOf<typeof HOLD>, context: CommandCo
 export async function runAdjust(args: ArgumentsOf<typeof ADJUST>, context: CommandContext): Promise<ExitCode> {
   const hold = holdIdOf(args);
   const typed = parseDifference(args);
-  const expiresAt = parseFixedTime(args.expiresAt, '--expires-at', context);
+  const expiresAt = parseFixedTime(args.expiresAt, '--expires-at', { timeZone: context.timeZone, key: args.key });
   return runWrite(args, context, async (client) => {
     const by = await inUnits(typed, () => assetOfHold(client, { hold, key: args.key }));
     return ['adjust', { hold, by, expiresAt }];

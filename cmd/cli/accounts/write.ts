@@ -17,8 +17,11 @@ import { tableOf } from './listing.ts';
 import { withoutUndefined } from './without-undefined.ts';
 
 /** Parses the flags that every write takes, including `accounts open`. */
-export function parseAnyWrite({ tag, commitBefore }: AnyWriteFlags, context: CommandContext) {
-  return { tags: parseTags(tag), commitBefore: parseFixedTime(commitBefore, '--commit-before', context) };
+export function parseAnyWrite(
+  { tag, commitBefore, key }: AnyWriteFlags & { readonly key?: string | undefined },
+  { timeZone }: CommandContext,
+) {
+  return { tags: parseTags(tag), commitBefore: parseFixedTime(commitBefore, '--commit-before', { timeZone, key }) };
 }
 
 /** The kinds of write that can be combined with conditions. */
@@ -40,7 +43,7 @@ export function runWrite(
     replaces,
     type,
     data,
-    effectiveAt: parseFixedTime(flags.effectiveAt, '--effective-at', context),
+    effectiveAt: parseFixedTime(flags.effectiveAt, '--effective-at', { timeZone: context.timeZone, key }),
     ...parseAnyWrite(flags, context),
   };
   const conditions = parseConditions(flags.require);

@@ -152,7 +152,7 @@ test('a malformed tag or value date exits with 2, and writes nothing', async (co
   assert.equal(await offset(), 1);
 });
 
-test('a value date without a zone is UTC, as in an import, whatever the time zone of the machine', async (context) => {
+test('a value date without a time of day is UTC, as in an import, whatever the time zone of the machine', async (context) => {
   const { TZ } = process.env;
   context.after(() => {
     if (TZ === undefined) delete process.env.TZ;
@@ -160,9 +160,9 @@ test('a value date without a zone is UTC, as in an import, whatever the time zon
   });
   const { file, out, json } = await openBank(context);
   process.env.TZ = 'Asia/Tokyo';
-  await out(`${DEPOSIT} --effective-at 2020-01-31T23:00`);
+  await out(`${DEPOSIT} --effective-at 2020-01-31T23:00Z`);
   process.env.TZ = 'America/New_York';
-  assert.equal((await json(`${DEPOSIT} --effective-at 2020-01-31T23:00`)).duplicate, true);
+  assert.equal((await json(`${DEPOSIT} --effective-at 2020-01-31T23:00Z`)).duplicate, true);
   await out('accounts close-period --key close --before 2020-02-01');
   await out('import --transfers --column date=date', await file('id,from,to,amount,date\nfebruary,bank,alice,1.00,2020-02-01\n'));
   const [{ balance, final }] = [await json('accounts show alice --effective-before 2020-02-01')].flat();
