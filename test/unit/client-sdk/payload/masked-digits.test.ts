@@ -12,6 +12,9 @@ const masked = z.string().transform(mask);
 const isLuhn = (text: string) =>
   [...text].reverse().reduce((sum, digit, at) => sum + (at % 2 ? Math.floor((Number(digit) * 11) / 5) % 10 : Number(digit)), 0) % 10 === 0;
 const checked = z.string().refine(isLuhn);
+const record = z.record(z.string(), z.number());
+const withKeys = (rename: (key: string) => string) =>
+  record.transform((given) => Object.fromEntries(Object.entries(given).map(([key, value]) => [rename(key), value])));
 
 class Private {
   readonly #text: string;
@@ -28,6 +31,14 @@ const REFUSED: Record<string, readonly [z.ZodType, unknown]> = {
   groups: [z.object({ card: masked }), { card: '4242 4242-4242 4242' }],
   'groups that were pasted': [masked, '4242\u00a04242\u202f4242\u20134242'],
   'wide gaps': [masked, '4242 - 4242  4242 - 4242'],
+  slashes: [masked, '4242/4242/4242/4242'],
+  'slashes with spaces': [masked, '3782 / 822463 / 10005'],
+  'the key of a record': [z.object({ limits: withKeys(mask) }), { limits: { other: 1, [CARD]: 5, last: 2 } }],
+  'a key that its own schema masks': [z.record(masked, z.object({})), { '4242/4242/4242/4242': {} }],
+  'a key with a check digit': [z.record(checked.transform(mask), z.null()), { [CARD]: null }],
+  'a dropped key': [record.transform(Object.values), { [CARD]: 5 }],
+  'the digest of a key': [withKeys((key) => hash('sha256', key)), { [CARD]: 5 }],
+  'a value under a number': [z.record(z.string(), masked), { '555555738192': CARD }],
   'a list': [z.object({ cards: z.array(z.object({ number: masked })) }), { cards: [{ number: '' }, { number: CARD }] }],
   'a check digit': [checked.transform(mask), CARD],
   'the first six digits too': [z.string().transform((text) => text.slice(0, 6) + mask(text)), CARD],
@@ -49,6 +60,12 @@ const ACCEPTED: Record<string, readonly [z.ZodType, unknown]> = {
   'a rounded number': [z.string().transform(Number), '12345678901234567890'],
   'a time': [z.string().transform((text) => new Date(Number(text.slice(0, 13)))), '1767225600123456789'],
   'a range of dates': [z.string().transform((text) => text.split(' - ').map((day) => new Date(day))), '2026-01-31 - 2026-12-01'],
+  'the year of a path': [z.string().transform((text) => text.slice(0, 4)), '2026/01/31/14/03/59'],
+  'removed slashes': [z.string().transform((text) => text.replaceAll('/', '')), '4242/4242/4242/4242'],
+  'an unchanged key': [record, { [CARD]: 5 }],
+  'a stripped key': [z.object({ id: z.string() }), { id: 'a', [CARD]: 5 }],
+  'a key in a map': [record.transform((given) => new Map(Object.entries(given))), { [CARD]: 5 }],
+  'a key in another base': [withKeys((key) => BigInt(key).toString(36)), { [CARD]: 5 }],
   'another base': [z.string().transform((text) => BigInt(text).toString(36)), CARD],
   'removed spaces': [z.string().transform((text) => text.replaceAll(' ', '')), '4242 4242 4242 4242'],
   parts: [checked.transform((text) => [text.slice(0, 8), text.slice(8)]), CARD],
