@@ -1,6 +1,7 @@
 // The code of docs/recipes/card-authorisation.md: one function for each message of a card network.
 import { hash } from 'node:crypto';
 import { type Accounts, type Ledgerline, LedgerlineError } from '@ledgerline/client';
+import { ignoreRepeat } from './repeated-step.ts';
 
 const DAY_MS = 24 * 3_600_000;
 const HOLD_DAYS = 7;
@@ -21,7 +22,9 @@ export async function authorise(accounts: Accounts, request: Authorisation, pref
   const expiresAt = new Date(at.getTime() + HOLD_DAYS * DAY_MS);
   const hold = { id: prefix + id, from: `wallets:${user}`, to, amount, expiresAt };
   try {
-    const { holds } = await accounts.hold({ key: `${prefix}authorise:${id}`, ...hold, upTo: allowsPartial });
+    const key = `${prefix}authorise:${id}`;
+    const receipt = await accounts.hold({ key, ...hold, upTo: allowsPartial }).catch(ignoreRepeat);
+    const { holds } = receipt ?? (await accounts.transaction(key)) ?? {};
     if (holds?.[0] === undefined) throw new Error(`the authorisation ${id} is no longer retained`);
     return holds[0].amount;
   } catch (error) {
@@ -118,7 +121,7 @@ async function reverseClearing(ledger: Ledgerline, key: string, { user, amount, 
       const refunding = ledger.begin({ type: 'card-refund.v1', key });
       // The reversal debits the day's account, which may count another day by now. This keeps its balance unchanged.
       if (to !== 'network:other') refunding.transfer({ from: 'network:other', to, amount, force: true });
-      await refunding.reverse({ of, amount, force: true }).commit();
+      await refunding.reverse({ of, amount, force: true }).commit().catch(ignoreRepeat);
       return 'ok';
     } catch (error) {
       // If the clearing is readable, its last refund is lost, and may have returned all of it.
@@ -169,7 +172,7 @@ async function forcePost(accounts: Accounts, keyStart: string, { id, user, amoun
     const leg = isCredit ? { from: 'network:other', to: account } : { from: account, to: 'network:other' };
     const keys = { key: `${keyStart}${attempt}:${id}`, replaces: earlier.slice(-256) };
     try {
-      await accounts.transfer({ ...keys, ...leg, amount, force: true });
+      await accounts.transfer({ ...keys, ...leg, amount, force: true }).catch(ignoreRepeat);
       return attempt === 0 ? 'ok' : 'in suspense';
     } catch (error) {
       if (!LedgerlineError.is(error) || (error.code !== 'DECLINED' && error.code !== 'VOID')) throw error;
@@ -179,7 +182,7 @@ async function forcePost(accounts: Accounts, keyStart: string, { id, user, amoun
   }
 }
 
-const resultOf = (write: Promise<unknown>) => write.then(() => 'ok' as const, reasonOf);
+const resultOf = (write: Promise<unknown>) => write.catch(ignoreRepeat).then(() => 'ok' as const, reasonOf);
 
 /** Only a decline or a void is final. After any other error, retry the call. */
 function reasonOf(error: unknown) {

@@ -1,5 +1,6 @@
 // The code of docs/recipes/delayed-funds.md: credits a seller at once, but makes the money available only later.
 import { type Accounts, type Ledgerline, LedgerlineError } from '@ledgerline/client';
+import { ignoreRepeat } from './repeated-step.ts';
 
 /** The largest payout. */
 const PAYOUT_MAX = 1_000_000_00n;
@@ -27,7 +28,7 @@ export async function refundSale(ledger: Ledgerline, { id, sale }: { id: string;
   const [type, of] = ['sale-refund.v1', `${prefix}sale:${sale}`];
   const key = `${prefix}sale-refund0:${id}`;
   try {
-    await ledger.begin({ type, key }).release({ hold: of }).reverse({ of }).commit();
+    await ledger.begin({ type, key }).release({ hold: of }).reverse({ of }).commit().catch(ignoreRepeat);
   } catch (error) {
     if (!LedgerlineError.is(error) || (error.code !== 'DECLINED' && error.code !== 'VOID')) throw error;
     if (error.code === 'VOID') {
@@ -35,6 +36,9 @@ export async function refundSale(ledger: Ledgerline, { id, sale }: { id: string;
       const hold = await ledger.accounts().getHold(of);
       if (hold?.state !== 'expired' && hold?.state !== 'released') throw error;
     } else if (error.reason !== 'HOLD_EXPIRED' && error.reason !== 'HOLD_RELEASED') throw error;
-    await ledger.accounts().reverse({ type, key: `${prefix}sale-refund1:${id}`, replaces: [key], of });
+    await ledger
+      .accounts()
+      .reverse({ type, key: `${prefix}sale-refund1:${id}`, replaces: [key], of })
+      .catch(ignoreRepeat);
   }
 }

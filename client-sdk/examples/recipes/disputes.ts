@@ -2,6 +2,7 @@
 import { type Ledgerline, LedgerlineError } from '@ledgerline/client';
 import { errorOf, isLegacyPayment } from './earlier-results.ts';
 import { checkPaymentMigrated } from './legacy-records.ts';
+import { ignoreRepeat, isRepeat } from './repeated-step.ts';
 
 /** Only a concurrent refund causes another attempt, and a payment has at most 255 partial refunds. */
 const ATTEMPTS_MAX = 257;
@@ -37,8 +38,7 @@ export async function openDispute(ledger: Ledgerline, dispute: Dispute, prefix =
       return { key, isRefund: true };
     } catch (error) {
       if (!LedgerlineError.is(error) || attempt === ATTEMPTS_MAX) throw error;
-      // With an id such as `case-null`, the SDK reports a repeated call. A win must still find the dispute.
-      if (error.code === 'KEY_REUSED' && error.duplicate) return { key, isRefund: true };
+      if (isRepeat(error)) return { key, isRefund: true };
       earlier.push(next.key);
       if (error.code === 'VOID') continue;
       if (error.reason !== 'EXCEEDS_ORIGINAL' && error.reason !== 'ALREADY_REVERSED') throw error;
@@ -71,5 +71,6 @@ async function postWithExcess(ledger: Ledgerline, dispute: Dispute, { key, repla
 
 export async function winDispute(ledger: Ledgerline, dispute: Dispute, prefix = '') {
   const { key: of, isRefund } = await openDispute(ledger, dispute, prefix); // the messages can arrive in either order
-  await ledger.accounts().reverse({ key: `${prefix}dispute-won:${dispute.id}`, of, reinstate: isRefund, force: true });
+  const key = `${prefix}dispute-won:${dispute.id}`;
+  await ledger.accounts().reverse({ key, of, reinstate: isRefund, force: true }).catch(ignoreRepeat);
 }

@@ -1,6 +1,7 @@
 // The code of docs/recipes/month-end-close.md: posts settlement files by value date, and closes a month.
 import { isDeepStrictEqual } from 'node:util';
 import { type Accounts, type AccountTree, LedgerlineError } from '@ledgerline/client';
+import { ignoreRepeat } from './repeated-step.ts';
 
 /** `amount` is negative for a chargeback. */
 type Line = { readonly id: string; readonly merchant: string; readonly amount: bigint; readonly settledAt: Date };
@@ -17,7 +18,8 @@ export async function postLine(accounts: Accounts, file: string, { id, merchant,
     const leg = amount < 0n ? { from: account, to: 'bank', amount: -amount } : { from: 'bank', to: account, amount };
     const key = `settle${attempt}:${id}`;
     try {
-      await accounts.transfer({ key, replaces: earlier.slice(-256), ...leg, effectiveAt, tags, force: true });
+      const step = { key, replaces: earlier.slice(-256), ...leg, effectiveAt, tags, force: true };
+      await accounts.transfer(step).catch(ignoreRepeat);
       return { account, isLate: effectiveAt === undefined };
     } catch (error) {
       if (!LedgerlineError.is(error)) throw error;

@@ -35,10 +35,13 @@ export async function copy(pool: Pool, accounts: Accounts): Promise<void> {
         return { key, from, to, amount, effectiveAt: new Date(ms), tags: { row: id }, force: true };
       }),
     );
-    const copied = rows.filter((_, at) => results[at]?.ok).map(({ id }) => id);
+    // Under a key such as `customer-null`, a row that an earlier run has copied gets KEY_REUSED with `duplicate`.
+    const isCopied = results.map((one) => one.ok || (one.error.code === 'KEY_REUSED' && one.error.duplicate));
+    const copied = rows.filter((_, at) => isCopied[at]).map(({ id }) => id);
     await pool.query('DELETE FROM migration_queue WHERE id = ANY($1)', [copied]);
     for (const [at, result] of results.entries())
-      if (!result.ok) throw new Error(`row ${rows[at].id} is still in the queue`, { cause: result.error });
+      if (!result.ok && !isCopied[at])
+        throw new Error(`row ${rows[at].id} is still in the queue`, { cause: result.error });
   }
 }
 

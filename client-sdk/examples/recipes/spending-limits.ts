@@ -1,6 +1,7 @@
 // The code of docs/recipes/spending-limits.md: limits what an account or a group spends in a day or a month of UTC.
 // Each limit has one account, its meter. Period N starts at the balance -N * STEP, and every payment lowers it further.
 import { type Accounts, type Ledgerline, LedgerlineError } from '@ledgerline/client';
+import { ignoreRepeat } from './repeated-step.ts';
 
 /** The distance between the starting balances of two periods. Every limit and amount must be far below it. */
 const STEP = 10n ** 18n;
@@ -172,7 +173,7 @@ async function tryMeters(step: Promise<unknown>) {
 
 async function resultOf(write: Promise<unknown>) {
   try {
-    await write;
+    await write.catch(ignoreRepeat);
     return 'ok';
   } catch (error) {
     if (LedgerlineError.is(error) && error.code === 'DECLINED') return error.reason;

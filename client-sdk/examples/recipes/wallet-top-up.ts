@@ -1,5 +1,6 @@
 // The code of docs/recipes/wallet-top-up.md: credits a wallet once for each charge that a payment provider reports.
 import { type Accounts, LedgerlineError } from '@ledgerline/client';
+import { ignoreRepeat } from './repeated-step.ts';
 
 export async function setUp(accounts: Accounts): Promise<void> {
   await accounts.open([
@@ -33,7 +34,7 @@ export async function topUp(accounts: Accounts, charge: { id: string; user: stri
 /** Returns `undefined` if the write committed. After any error but a decline or a void, it may have committed too. */
 async function declineOf(write: Promise<unknown>) {
   try {
-    await write;
+    await write.catch(ignoreRepeat);
     return undefined;
   } catch (error) {
     if (LedgerlineError.is(error) && (error.code === 'DECLINED' || error.code === 'VOID')) return error;

@@ -180,6 +180,17 @@ describe('recipe: migrating from PostgreSQL', { skip: needs('PostgreSQL') }, () 
     assert.deepEqual([alice?.balance, alice?.min], [200n, -900n]);
   });
 
+  test('a row whose key looks like an absent value leaves the queue if an earlier run has copied it', async (context) => {
+    const { pool, accounts, assertCopied } = await setUp(context);
+    await deposit(pool, 'customer-null');
+    await prepare(pool);
+    await copy(pool, accounts);
+    await pool.query('INSERT INTO migration_queue SELECT id FROM transfers');
+    await copy(pool, accounts);
+    assert.equal((await pool.query('SELECT id FROM migration_queue')).rowCount, 0);
+    await assertCopied();
+  });
+
   test('a row that is refused stays in the queue, and prevents the cut-over', async (context) => {
     const { pool, testing, accounts } = await setUp(context);
     await deposit(pool, 'k'.repeat(65));
