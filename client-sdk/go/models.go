@@ -1346,6 +1346,9 @@ type AccountTransaction struct {
 
 	DataBytes []byte `json:"dataBase64"`
 
+	// Present if the request names no partition, and the key is in another than 1.
+	Partition int `json:"partition"`
+
 	// The transactions that it refunded in part. Absent if there are none.
 	PartlyReverses []TransactionRef `json:"partlyReverses"`
 

@@ -66,30 +66,31 @@ type MovementsParams struct {
 // Get returns an account, or [ErrNotFound]. As in all methods, params can be nil.
 func (c *Client) Get(ctx context.Context, id string, params *GetParams) (*Account, error) {
 	isValid := func(a *Account) bool { return a.ID == id && a.Balance.IsSet() }
-	return fetch(ctx, c, get("/v1/accounts/-", c.idQuery(id, params)), isValid)
+	return fetch(ctx, c, c.read("/v1/accounts/-", c.idQuery(id, params)), isValid)
 }
 
 // GetHold returns a hold in any state, or [ErrNotFound].
 func (c *Client) GetHold(ctx context.Context, id string) (*HoldDetails, error) {
 	isValid := func(h *HoldDetails) bool { return h.ID == id && h.Amount.IsSet() }
-	return fetch(ctx, c, get("/v1/holds/-", c.idQuery(id, nil)), isValid)
+	return fetch(ctx, c, c.read("/v1/holds/-", c.idQuery(id, nil)), isValid)
 }
 
-// Transaction returns the outcome of a key. [ErrNotFound] is not final, because a write can still be in flight.
+// Transaction returns the outcome of a key, in any partition unless [Client.Partition] has chosen one. [ErrNotFound]
+// is not final, because a write can still be in flight.
 func (c *Client) Transaction(ctx context.Context, key string) (*AccountTransaction, error) {
 	isValid := func(t *AccountTransaction) bool { return t.Status != "" && t.Offset > 0 }
-	return fetch(ctx, c, get("/v1/account-transactions/-", c.keyQuery(key)), isValid)
+	return fetch(ctx, c, c.read("/v1/account-transactions/-", c.keyQuery(key)), isValid)
 }
 
 // Totals returns the sums of the selected accounts, by asset.
 func (c *Client) Totals(ctx context.Context, params *ListParams) (*Totals, error) {
-	return fetch(ctx, c, get("/v1/totals", c.query(params)), func(t *Totals) bool { return t.Assets != nil })
+	return fetch(ctx, c, c.read("/v1/totals", c.query(params)), func(t *Totals) bool { return t.Assets != nil })
 }
 
 // GetState returns a value of the key-value state. With [ErrNotFound], the error's Offset can be passed as Seen.
 func (c *Client) GetState(ctx context.Context, key string) (*StateEntry, error) {
 	isValid := func(e *StateEntry) bool { return e.Key+string(e.KeyBytes) == key && e.Offset > 0 }
-	return fetch(ctx, c, get("/v1/state/-", c.keyQuery(key)), isValid)
+	return fetch(ctx, c, c.read("/v1/state/-", c.keyQuery(key)), isValid)
 }
 
 // List iterates over accounts. Like all lists, it holds one page in memory, and stops after yielding an error.
@@ -121,6 +122,15 @@ func get(path string, query url.Values) call {
 	return call{method: http.MethodGet, path: path, query: query}
 }
 
+// read names only a chosen partition. Without one, the gateway searches all for a key, and refuses a report that would
+// leave one out.
+func (c *Client) read(path string, query url.Values) call {
+	if !c.isPartitionChosen {
+		query.Del("partition")
+	}
+	return get(path, query)
+}
+
 type page[T any] struct {
 	Items []*T            `json:"items"`
 	Next  json.RawMessage `json:"next"` // Only null ends a list, so it must be distinguished from a missing field.
@@ -132,7 +142,7 @@ func paginate[T any](ctx context.Context, c *Client, path string, query url.Valu
 		query := maps.Clone(query)
 		for {
 			var next *string
-			current, err := fetch(ctx, c, get(path, query), func(p *page[T]) bool {
+			current, err := fetch(ctx, c, c.read(path, query), func(p *page[T]) bool {
 				return p.Items != nil && !slices.Contains(p.Items, nil) && json.Unmarshal(p.Next, &next) == nil
 			})
 			if err != nil {

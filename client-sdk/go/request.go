@@ -10,8 +10,12 @@ import (
 	"maps"
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
 )
+
+// clusterPaths are the routes that reject a partition.
+var clusterPaths = []string{"/v1/activity", "/v1/caller", "/v1/status"}
 
 // Request is the argument of [Client.Request].
 type Request struct {
@@ -38,8 +42,7 @@ func (c *Client) Request(ctx context.Context, request Request, result any) error
 		return c.callError(call, failure)
 	}
 	call.query = c.query(nil)
-	// Routes about the whole cluster reject the parameter. Those about keys and grants default to all partitions.
-	if !c.isPartitionChosen || (call.method == http.MethodGet && c.partition == 1 && !strings.HasPrefix(call.path, "/v1/keys/")) {
+	if !c.isPartitionChosen || !strings.HasPrefix(call.path, "/v1/") || slices.Contains(clusterPaths, call.path) {
 		clear(call.query)
 	}
 	maps.Copy(call.query, request.Query)

@@ -4,7 +4,7 @@
 export { isResumeKey, PAUSED_DETAIL, resumeKeyOf } from '../model/pause.ts';
 export * from '../protocol/index.ts';
 export { RAW_ACCOUNTS } from './accounts/account-reader.ts';
-export { findPartition, hasAccounts } from './accounts/default-partition.ts';
+export { CHOOSE_PARTITION, findPartition, hasAccounts } from './accounts/default-partition.ts';
 export { wasRestoredPaused } from './admin/pause-status.ts';
 export { replayBatch } from './admin/replay.ts';
 export type { RetiredOptions } from './api/api-connect.ts';

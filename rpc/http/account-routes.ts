@@ -69,13 +69,10 @@ export const ACCOUNT_ROUTES: readonly Route[] = [
       const { limit, partition } = call.query;
       const { page, options, readAt, text } = listPage(call, ledger.cluster);
       let read: ReadAt | undefined;
-      const last = await page.fill(
-        ledger.accounts({ partition: partition ?? 1 }).list({ ...running, ...options, limit: limit + 1 }),
-        (account) => {
-          if ('final' in account) read = readAt(account);
-          return jsonText({ ...account, ...read });
-        },
-      );
+      const last = await page.fill(ledger.accounts({ partition }).list({ ...running, ...options, limit: limit + 1 }), (account) => {
+        if ('final' in account) read = readAt(account);
+        return jsonText({ ...account, ...read });
+      });
       return text(last?.id, read);
     }),
   }),
@@ -168,7 +165,7 @@ export const ACCOUNT_ROUTES: readonly Route[] = [
     responses: json(schemas.Totals),
     handle: reportHandler(async (ledger, call, running) => {
       const { partition, ...selection } = call.query;
-      return jsonText(await ledger.accounts({ partition: partition ?? 1 }).totals({ ...running, ...selection }));
+      return jsonText(await ledger.accounts({ partition }).totals({ ...running, ...selection }));
     }),
   }),
   route({
@@ -190,7 +187,7 @@ export const ACCOUNT_ROUTES: readonly Route[] = [
       const { page, options, readAt, text } = listPage(call, ledger.cluster);
       // An extra child shows whether more follow. The largest page has no room for one, and may precede an empty page.
       const asked = Math.min(limit + 1, ACCOUNT_TREE_CHILDREN_MAX);
-      const tree = await ledger.accounts({ partition: partition ?? 1 }).tree({ ...running, ...options, delimiters, limit: asked });
+      const tree = await ledger.accounts({ partition }).tree({ ...running, ...options, delimiters, limit: asked });
       const last = (await page.fill(tree.children, jsonText)) ?? tree.children[asked - 1];
       return text(last?.name, readAt(tree));
     }),

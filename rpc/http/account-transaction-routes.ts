@@ -36,14 +36,15 @@ export const ACCOUNT_TRANSACTION_ROUTES: readonly Route[] = [
     summary: 'Get the outcome of a payment',
     description: 'The payment was made if `status` is `committed`. The read is linearizable. The 404 for an unused key is not final.',
     params: z.object({ key: z.string().describe('The idempotency key.') }),
-    query: keyQuery.extend({ partition }),
+    query: keyQuery,
     responses: json(schemas.AccountTransaction),
     hints: { COMPACTED: 'the key is used, but its transaction is no longer retained: `GET /v1/keys/-?key=KEY` has its outcome' },
     handle: async (ledger, { params, query, options, request }) => {
-      const accounts = ledger.accounts({ partition: query.partition ?? 1 });
+      const accounts = ledger.accounts({ partition: query.partition });
       const transaction = await transactionOfKey(accounts, keysOf(params.key, query, request.url), options);
       if (transaction !== undefined) return accountTransactionText(transaction);
-      throw new Problem('NOT_FOUND', `partition ${accounts.partition} has no transaction with this key so far`, { hint: NOT_FINAL });
+      const where = query.partition === undefined ? 'the ledger' : `partition ${query.partition}`;
+      throw new Problem('NOT_FOUND', `${where} has no transaction with this key so far`, { hint: NOT_FINAL });
     },
   }),
   route({
@@ -74,7 +75,7 @@ export const ACCOUNT_TRANSACTION_ROUTES: readonly Route[] = [
       };
       const search = { ...untilDisconnected(call), ...range, tags: tagsOf(tag), after: cursor, limit: limit + 1, [ON_SEARCH_END]: onEnd };
       const page = new Page(call.request, limit);
-      const last = await page.fill(ledger.accounts({ partition: partition ?? 1 }).transactions(search), (transaction) => {
+      const last = await page.fill(ledger.accounts({ partition }).transactions(search), (transaction) => {
         place = transaction.cursor;
         return accountTransactionText(transaction);
       });

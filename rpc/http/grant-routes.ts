@@ -92,6 +92,6 @@ export const GRANT_ROUTES: readonly Route[] = [
     query: partitionQuery,
     responses: json(GrantList),
     handle: async (ledger, { query, options }) =>
-      JSON.stringify({ grants: await ledger.accounts({ partition: query.partition ?? 1 }).grants(options) }),
+      JSON.stringify({ grants: await ledger.accounts({ partition: query.partition }).grants(options) }),
   }),
 ];

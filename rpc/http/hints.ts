@@ -2,6 +2,7 @@
 // from the code and the fields of the error. The SDK's own hint is used where it names nothing of the SDK.
 import type { AccountDeclineReason, ErrorCode, KeyInput, LedgerlineError } from '@ledgerline/client';
 import {
+  CHOOSE_PARTITION,
   COMPACTED_ATTEMPT_HINT,
   EARLIER_ATTEMPT,
   isInvalidRefund,
@@ -76,7 +77,12 @@ function declineAdvice(reason: AccountDeclineReason | undefined, partition: numb
   }
 }
 
+function withPartitionParameter(hint: string): string {
+  return hint.replace(CHOOSE_PARTITION, 'choose a partition with the parameter `partition`, or with `partition(n)` of a client');
+}
+
 export function invalidHint(error: LedgerlineError): string {
+  if (error.hint.startsWith(CHOOSE_PARTITION)) return withPartitionParameter(error.hint);
   return specificRefundHint(error) ?? (isInvalidRefund(error) ? CORRECT_REFUND : CORRECT_REQUEST);
 }
 
@@ -170,7 +176,8 @@ export interface HttpRefusal extends Refusal {
 /** For a write that is refused before it is sent, but may have committed earlier. */
 export function refusalHint(refusal: HttpRefusal, { partition, caller }: FailedRequest, key?: KeyInput): string {
   const route = resolveRoute(key?.partition ?? partition ?? 1, caller?.role === 'scoped');
-  return refusedWriteHint(refusal, `call ${refusal.key === undefined ? route : route.replace('KEY', encodeURIComponent(refusal.key))}`);
+  const call = refusal.key === undefined ? route : route.replace('KEY', encodeURIComponent(refusal.key));
+  return withPartitionParameter(refusedWriteHint(refusal, `call ${call}`));
 }
 
 export function httpHint(error: LedgerlineError, { isWrite, partition = 1, hints, caller }: FailedRequest): string {

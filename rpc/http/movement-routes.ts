@@ -45,7 +45,7 @@ async function* readRows(ledger: Ledgerline, call: MovementsCall, running: Repor
   const { options } = listPage(call, ledger.cluster);
   const start = depth === undefined || options.after === undefined ? undefined : groupPosition(options.after, depth);
   const all = ledger
-    .accounts({ partition: partition ?? 1 })
+    .accounts({ partition })
     .movements({ ...running, ...options, after: start?.after ?? options.after, since, until, limit });
   // Empty accounts are omitted first, so that a group remains if the balances of its accounts cancel out.
   const rows = omitEmpty ? withoutEmpty(all) : all;

@@ -290,6 +290,7 @@ export const AccountTransaction = z
     declined: DeclinedAttempt.optional(),
     data: bytes,
     dataBase64: base64,
+    partition: integer.optional().describe('Present if the request names no partition, and the key is in another than 1.'),
   })
   .meta({ id: 'AccountTransaction', description: 'The outcome of a key. It lacks what the cluster did not record before format 3.' });
 

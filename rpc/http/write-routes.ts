@@ -148,15 +148,16 @@ function partitionOf(query: Partitioned, body: Partitioned): Partitioned {
   return { partition: body.partition ?? query.partition };
 }
 
-/** The handles of each client, by partition. Creating one costs about as much as validating a transfer. */
+/** The handles of each client, by chosen partition or 0. Creating one costs as much as validating a transfer. */
 const HANDLES = new WeakMap<Ledgerline, Accounts[]>();
 
 export function accountsOf(ledger: Ledgerline, { query, body }: Call<unknown, Partitioned, Partitioned>): Accounts {
-  const { partition = 1 } = partitionOf(query, body);
+  const { partition } = partitionOf(query, body);
   const handles = HANDLES.get(ledger) ?? [];
   if (handles.length === 0) HANDLES.set(ledger, handles);
-  handles[partition] ??= ledger.accounts({ partition });
-  return handles[partition];
+  const at = partition ?? 0;
+  handles[at] ??= ledger.accounts({ partition });
+  return handles[at];
 }
 
 /** Every field of the body is passed on, so none can be dropped silently: the SDK rejects one that it does not know. */

@@ -6,10 +6,11 @@ import type { AccountKey } from '../api/api-account-inputs.gen.ts';
 import type { AccountTransaction } from '../api/api-account-reads.ts';
 import type { Accounts } from '../api/api-accounts.ts';
 import { asUnknown, isOutOfScope, LedgerlineError } from '../api/errors.ts';
+import { ON_SEARCH_END } from '../input/cursor.ts';
 import { isKeyHandle } from '../input/keys.ts';
 import { refusedWrite } from '../input/refused-write.ts';
 
-const CHOOSE = 'choose a partition with `ledger.accounts({ partition })`';
+export const CHOOSE_PARTITION = 'choose a partition with `ledger.accounts({ partition })`';
 const PARTLY_REVOKED = 'the caller may still have its grant in some partitions';
 /** With these, the key can never revoke the grant in that partition. */
 const USED_KEY_CODES: readonly string[] = ['KEY_REUSED', 'VOID', 'ALREADY_PAID'];
@@ -33,7 +34,9 @@ export function defaultPartitionMethods({ partitions, deferWrite }: DefaultParti
   const checkComplete = async (name: string, hasMore: (other: Accounts) => Promise<boolean>): Promise<void> => {
     const omitted = await findPartition(others, hasMore);
     if (omitted !== undefined)
-      throw new LedgerlineError('INVALID', `${name} would leave out partition ${omitted}`, { hint: `${CHOOSE}, and call it for each` });
+      throw new LedgerlineError('INVALID', `${name} would leave out partition ${omitted}`, {
+        hint: `${CHOOSE_PARTITION}, and call it for each`,
+      });
   };
   const checkAccounts = (name: string, selection: Selection = {}) => checkComplete(name, (other) => hasAccounts(other, selection));
   const report = async <T>(name: string, selection: Selection | undefined, read: Promise<T>): Promise<T> => {
@@ -50,7 +53,8 @@ export function defaultPartitionMethods({ partitions, deferWrite }: DefaultParti
       const found = first.transactions(options);
       // A cursor names its partition.
       if (options.after !== undefined) return found;
-      return checkedFirst(found, () => checkComplete('transactions', (other) => hasItems(other.transactions({ ...options, limit: 1 }))));
+      const probe = { ...options, limit: 1, [ON_SEARCH_END]: undefined };
+      return checkedFirst(found, () => checkComplete('transactions', (other) => hasItems(other.transactions(probe))));
     },
     async grants(options) {
       const grants = await first.grants(options);
@@ -63,7 +67,7 @@ export function defaultPartitionMethods({ partitions, deferWrite }: DefaultParti
       const checkAlone = async (): Promise<void> => {
         const omitted = await findPartition(others, (other) => hasAccounts(other, { ...copy, ...options }));
         if (omitted !== undefined)
-          throw refusedWrite(`closePeriod would leave the books of partition ${omitted} open`, `${CHOOSE}, and close each`);
+          throw refusedWrite(`closePeriod would leave the books of partition ${omitted} open`, `${CHOOSE_PARTITION}, and close each`);
       };
       return deferWrite(copy?.key, checkAlone, () => first.closePeriod(copy, options));
     },

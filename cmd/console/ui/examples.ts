@@ -4,7 +4,7 @@ import { withQuery } from '../api/http.ts';
 import { storedToken } from '../api/session.ts';
 
 export function curlCommand(path: string, { partition, key, body }: { partition: number; key?: string; body: unknown }): string {
-  const url = new URL(withQuery(path, { partition: partition === 1 ? undefined : partition }), location.href);
+  const url = new URL(withQuery(path, { partition }), location.href);
   const headers = [
     "-H 'Content-Type: application/json'",
     ...(key === undefined ? [] : [`-H 'Idempotency-Key: ${key}'`]),

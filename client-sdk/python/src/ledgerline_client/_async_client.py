@@ -157,7 +157,10 @@ class AsyncLedgerline:
         return await self._transport.call(self._routes.get_hold(id))
 
     async def transaction(self, key: Key) -> models.AccountTransaction | None:
-        """Returns the outcome of a payment. `None` is not final, because a write can still be in flight."""
+        """Returns the outcome of a payment, in any partition unless `partition` has chosen one.
+
+        `None` is not final, because a write can still be in flight.
+        """
         return await self._transport.call(self._routes.transaction(key))
 
     async def totals(self, **filters: Unpack[_filters.Accounts]) -> models.Totals:

@@ -156,7 +156,10 @@ class Ledgerline:
         return self._transport.call(self._routes.get_hold(id))
 
     def transaction(self, key: Key) -> models.AccountTransaction | None:
-        """Returns the outcome of a payment. `None` is not final, because a write can still be in flight."""
+        """Returns the outcome of a payment, in any partition unless `partition` has chosen one.
+
+        `None` is not final, because a write can still be in flight.
+        """
         return self._transport.call(self._routes.transaction(key))
 
     def totals(self, **filters: Unpack[_filters.Accounts]) -> models.Totals:

@@ -16,6 +16,7 @@ Pages = Callable[[str | None], Call[tuple[list[T], str | None]]]
 """Returns the call for a cursor. Its result is the items and the next cursor."""
 
 _ALL_PARTITIONS = 0
+_CLUSTER_PATHS = ("/v1/activity", "/v1/caller", "/v1/status")
 _KEY_CHARACTERS_MAX = 64
 _PAGE_ITEMS_MAX = 1000
 _WRITES = {
@@ -156,11 +157,12 @@ class Routes:
         if key is not None:
             self.check_key(key)
         method, query = method.upper(), dict(query or {})
-        # Routes about the whole cluster reject the parameter. Those about keys and grants default to all partitions.
-        is_narrowed = self._is_chosen and path.startswith(("/v1/keys/", "/v1/grants/"))
-        if (self.partition != 1 or is_narrowed) and query.get("partition") is None:
+        in_body = body.get("partition") if isinstance(body, dict) else None
+        has_partition = path.startswith("/v1/") and path not in _CLUSTER_PATHS
+        is_overridden = query.get("partition") is not None or (in_body and self.partition == 1)
+        if self._is_chosen and has_partition and not is_overridden:
             query["partition"] = self.partition
-        routes = Routes(int(query.get("partition") or (isinstance(body, dict) and body.get("partition")) or 1))
+        routes = Routes(int(query.get("partition") or in_body or 1))
 
         def decode(json: Any) -> Any:
             if key is not None or (method, path) == ("POST", "/v1/accounts"):
@@ -183,7 +185,9 @@ class Routes:
 
     def _read(self, resource: str, query: Fields, decode: Callable[[Any], T]) -> Call[T]:
         is_report = resource == "movements" or _is_report(query)
-        return Call("GET", self.target(resource, query), self.partition, decode, is_report=is_report)
+        # Without a partition, the gateway searches all for a key, and refuses a report that would leave one out.
+        target = self.target(resource, query) if self._is_chosen else _target(f"/v1/{resource}", query)
+        return Call("GET", target, self.partition, decode, is_report=is_report)
 
     def _lookup(self, resource: str, query: Fields, decode: Callable[[Any], T]) -> Call[T | None]:
         call = self._read(resource, query, decode)

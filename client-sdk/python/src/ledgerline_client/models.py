@@ -619,6 +619,8 @@ class AccountTransaction:
     declined: DeclinedAttempt | None
     data: bytes | None
     """Text. For bytes that are not UTF-8, the field with the suffix `Base64` replaces it."""
+    partition: int | None
+    """Present if the request names no partition, and the key is in another than 1."""
     partly_reverses: list[TransactionRef] = field(default_factory=list)
     """The transactions that it refunded in part. Absent if there are none."""
     reinstates: list[TransactionRef] = field(default_factory=list)
@@ -654,6 +656,7 @@ def _decode_account_transaction(json: Any) -> AccountTransaction:
         None if (value := json.get("reversedBy")) is None else _decode_transaction_ref(value),
         None if (value := json.get("declined")) is None else _decode_declined_attempt(value),
         _values.decode_bytes(json, "data"),
+        json.get("partition"),
         [_decode_transaction_ref(item) for item in value] if (value := json.get("partlyReverses")) else [],
         [_decode_transaction_ref(item) for item in value] if (value := json.get("reinstates")) else [],
         [_decode_refunded_leg(item) for item in value] if (value := json.get("refundedLegs")) else [],

@@ -47,9 +47,26 @@ export const REFUSED_WRITES: Scenario = {
 
 const revoke = (key: string) => ({ method: 'request', key, args: { method: 'DELETE', path: '/v1/grants/-', query: { name: '@nobody' } } });
 const lookUp = (key: string) => ({ method: 'request', args: { method: 'GET', path: '/v1/keys/-', query: { key } } });
+const TOTALS = { method: 'GET', path: '/v1/totals', query: { prefix: '@' } };
+const OMITS_PARTITION = { code: 'INVALID', hint: /partition\(n\)/ };
+const NO_DEBITS = { assets: { 'EUR/2': { debits: '0' } } };
 
 export const SERVICE_SCENARIOS: readonly Scenario[] = [
   PAID_ELSEWHERE,
+  {
+    name: 'reads-without-a-chosen-partition',
+    steps: [
+      { ...PAY, partition: 2 },
+      { method: 'transaction', key: '@pay', value: { status: 'committed', partition: 2 } },
+      { method: 'transaction', key: '@pay', partition: 1, value: null },
+      { method: 'totals', args: { prefix: '@' }, error: OMITS_PARTITION },
+      { method: 'list', args: { prefix: '@' }, error: OMITS_PARTITION },
+      { method: 'totals', args: { prefix: '@' }, partition: 1, value: NO_DEBITS },
+      { method: 'request', args: TOTALS, error: OMITS_PARTITION },
+      { method: 'request', args: TOTALS, partition: 1, value: NO_DEBITS },
+      { method: 'request', args: { method: 'GET', path: '/v1/caller' }, partition: 1, value: { name: 'admin' } },
+    ],
+  },
   REFUSED_WRITES,
   {
     name: 'revocation-in-all-partitions',

@@ -164,8 +164,7 @@ public final class Ledgerline implements AutoCloseable {
   }
 
   public KeyResolution resolve(Key key) {
-    var query = isPartitionChosen ? scoped(query(key)) : query(key);
-    var request = Request.of("POST", "/v1/keys/-/resolve", query, null, Map.of());
+    var request = Request.of("POST", "/v1/keys/-/resolve", scopedIfChosen(query(key)), null, Map.of());
     try {
       return transport.call(request, transport.deadline, body -> {
         KeyResolution result = Json.read(body, KeyResolution.class);
@@ -191,7 +190,10 @@ public final class Ledgerline implements AutoCloseable {
     return find("/v1/holds/-", Map.of("id", id), HoldDetails.class);
   }
 
-  /** Returns the outcome of a payment. An empty result is not final, because a write can still be in flight. */
+  /**
+   * Returns the outcome of a payment, in any partition unless {@link #partition} has chosen one. An empty result is
+   * not final, because a write can still be in flight.
+   */
   public Optional<AccountTransaction> transaction(String key) {
     return transaction(Key.of(key));
   }
@@ -276,9 +278,9 @@ public final class Ledgerline implements AutoCloseable {
       throw new IllegalArgumentException("select the partition with partition(n), not in the query or the body");
     }
     if (key != null) Request.checkKey(key, partition);
-    // Routes about the whole cluster reject the parameter. Those about keys and grants default to all partitions.
-    boolean isScoped = partition != 1 || (isPartitionChosen && path.matches("/v1/(keys|grants)/.*"));
-    var request = Request.of(method, path, isScoped ? scoped(query) : query, key, body);
+    // Routes about the whole cluster reject the parameter.
+    boolean hasPartition = path.matches("/v1/(?!(activity|caller|status)$).*");
+    var request = Request.of(method, path, hasPartition ? scopedIfChosen(query) : query, key, body);
     return call(request, key, new Transport.Decoder<JsonNode>() {
       @Override
       public JsonNode decode(byte[] response) throws IOException {
@@ -339,7 +341,7 @@ public final class Ledgerline implements AutoCloseable {
   }
 
   private <T> T read(String path, Map<String, ?> query, Transport.Decoder<T> decoder) {
-    return call(Request.of("GET", path, scoped(query), null, null), null, decoder);
+    return call(Request.of("GET", path, scopedIfChosen(query), null, null), null, decoder);
   }
 
   private <T> T call(Request request, String key, Transport.Decoder<T> decoder) {
@@ -349,6 +351,11 @@ public final class Ledgerline implements AutoCloseable {
       if (request.method().equals("GET")) throw new LedgerlineException(failure, key, partition);
       throw failure.toWriteException(key, partition);
     }
+  }
+
+  /** Without a partition, the gateway searches all for a key, and refuses a report that would leave one out. */
+  private Map<String, ?> scopedIfChosen(Map<String, ?> query) {
+    return isPartitionChosen ? scoped(query) : query;
   }
 
   private Map<String, Object> scoped(Map<String, ?> query) {

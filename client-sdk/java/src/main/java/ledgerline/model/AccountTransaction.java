@@ -22,6 +22,7 @@ import java.util.Map;
  * @param closedBefore After a period close: the end of the closed period.
  * @param assets The asset of each account in {@code legs} and {@code holds}, by id.
  * @param data Text. For bytes that are not UTF-8, the field with the suffix {@code Base64} replaces it.
+ * @param partition Present if the request names no partition, and the key is in another than 1.
  * @param partlyReverses The transactions that it refunded in part. Absent if there are none.
  * @param reinstates The refunds that it undid. Absent if there are none.
  * @param refundedLegs The legs of its refunds, except those of a whole reversal.
@@ -52,6 +53,7 @@ public record AccountTransaction(
     @JsonProperty("declined") DeclinedAttempt declined,
     @JsonProperty("data") String data,
     @JsonProperty("dataBase64") byte[] dataBytes,
+    @JsonProperty("partition") Long partition,
     @JsonProperty("partlyReverses") List<TransactionRef> partlyReverses,
     @JsonProperty("reinstates") List<TransactionRef> reinstates,
     @JsonProperty("refundedLegs") List<RefundedLeg> refundedLegs,
@@ -96,7 +98,8 @@ public record AccountTransaction(
       TransactionRef reversedBy,
       DeclinedAttempt declined,
       String data,
-      byte[] dataBytes) {
+      byte[] dataBytes,
+      Long partition) {
     this(
         status,
         offset,
@@ -120,6 +123,7 @@ public record AccountTransaction(
         declined,
         data,
         dataBytes,
+        partition,
         null,
         null,
         null,
