@@ -372,7 +372,7 @@ class ClientTest(unittest.TestCase):
     def test_a_cancelled_call_or_tail_leaves_an_unresponsive_gateway(self) -> None:
         async def cancel_and_repeat(urls: list[str]) -> None:
             async with AsyncLedgerline(urls) as ledger, ledger.partition(2).tail() as tail:
-                for call in (ledger.totals, tail.__anext__):
+                for call in (ledger.partition(2).totals, tail.__anext__):
                     with self.assertRaises(asyncio.TimeoutError):
                         await asyncio.wait_for(call(), 0.2)
                     self.assertIsNotNone(await asyncio.wait_for(call(), 10))
@@ -398,7 +398,7 @@ class ClientTest(unittest.TestCase):
     def test_the_token_overrides_the_credentials_of_the_http_client(self) -> None:
         sent: list[httpx.Request] = []
         with httpx.Client(auth=("other", "secret"), event_hooks={"request": [sent.append]}, trust_env=False) as http:
-            Ledgerline(self.server.url, http_client=http, token="own").totals()
+            Ledgerline(self.server.url, http_client=http, token="own").partition(2).totals()
         self.assertEqual(sent[0].headers["Authorization"], "Bearer own")
 
     def test_the_deadline_covers_headers_that_arrive_slowly(self) -> None:

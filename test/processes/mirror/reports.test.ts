@@ -60,7 +60,7 @@ describe('reports from a mirror', { skip: needs('PostgreSQL') }, () => {
     const rows = await db.rows('SELECT key, status FROM ledger.transactions WHERE log_offset > 1');
     assert.deepEqual(Object.fromEntries(rows), expected);
     for (const [key, status] of Object.entries(expected)) assert.equal((await ledger.accounts().transaction(key))?.status, status);
-    await db.succeeds(testing, 'verify');
+    await db.succeeds(testing, 'verify --full');
   });
 
   test('the queries of the page give the expected results', async (context) => {

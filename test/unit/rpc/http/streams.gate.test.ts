@@ -248,7 +248,7 @@ test('a stream ends if its tail keeps reconnecting, although the gateway reaches
 
 test('a gateway that reaches only a follower shortens only the requests that need the leader', async (t) => {
   const api = await serve(t, { contactWith: () => 'follower', ledgerFor: () => sleep(1_500, ledger) });
-  const [accounts, log] = await Promise.all([api.get('/v1/accounts'), api.get('/v1/log')]);
+  const [accounts, log] = await Promise.all([api.get('/v1/accounts?partition=1'), api.get('/v1/log')]);
   assert.deepEqual([accounts.status, log.status], [200, 503]);
 });
 

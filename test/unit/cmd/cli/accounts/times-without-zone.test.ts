@@ -39,7 +39,8 @@ test('a read, or a write without a key, is a usage error', async (context) => {
     'accounts open other --asset EUR/2 --commit-before 2099-01-01T14:00',
   ]) {
     const { code, err } = await run(line);
-    assert.deepEqual([code, /has no time zone/.test(err)], [2, true], line);
+    assert.equal(code, 2, line);
+    assert.match(err, /has no time zone/, line);
   }
 });
 
