@@ -24,6 +24,9 @@ import {
   until,
 } from '../../support/processes.ts';
 
+/** Once both partitions are in use, `tail` must choose one. */
+const TAIL = ['tail', '--partition', '1'];
+
 let cluster: DevCluster;
 let commands: ReturnType<typeof commandsOf>;
 let directory: string;
@@ -218,31 +221,32 @@ test('a numeric key keeps its zeros, and data can be read from standard input', 
 test('arguments after -- are values even if they look like flags', async () => {
   assert.equal((await commands.run('submit', '--key=-odd', '--', '--x')).code, 0);
   assert.match((await commands.run('lookup', '--partition', '1', '--', '-odd')).out, /^committed at offset \d+/);
-  assert.match((await commands.run('tail')).out, / --x {3}key -odd$/m);
+  assert.match((await commands.run(...TAIL)).out, / --x {3}key -odd$/m);
 });
 
 test('tail selects by range and type, and returns the same from every node', async () => {
-  const all = await lines('tail');
+  const all = await lines(...TAIL);
   assert.deepEqual(
     all.map((one) => one.offset),
     all.map((_, at) => at + 1),
   );
-  assert.deepEqual(await lines('tail', '--from', '2', '--to', '3'), all.slice(1, 3));
+  assert.match(await refused(2, 'tail'), /USAGE: tail covers one partition, and would leave out partition 2/);
+  assert.deepEqual(await lines(...TAIL, '--from', '2', '--to', '3'), all.slice(1, 3));
   assert.deepEqual(
-    await lines('tail', '--type', 'transfer.v1'),
+    await lines(...TAIL, '--type', 'transfer.v1'),
     all.filter((one) => one.type === 'transfer.v1'),
   );
-  for (const node of ['n1', 'n2', 'n3']) assert.deepEqual(await lines('tail', '--node', node), all);
-  assert.deepEqual(await lines('tail', '--from', String(all.length + 1)), []);
-  assert.deepEqual(await lines('tail', '--from', '0'), all);
+  for (const node of ['n1', 'n2', 'n3']) assert.deepEqual(await lines(...TAIL, '--node', node), all);
+  assert.deepEqual(await lines(...TAIL, '--from', String(all.length + 1)), []);
+  assert.deepEqual(await lines(...TAIL, '--from', '0'), all);
   assert.deepEqual(await lines('tail', '--after', all[1]?.place ?? ''), all.slice(2));
-  const beyond = await commands.run('tail', '--from', '1000');
+  const beyond = await commands.run(...TAIL, '--from', '1000');
   assert.deepEqual([beyond.code, beyond.out], [0, '']);
   assert.match(beyond.err, /offset 1000 is beyond the end of the log, which is \d+: is this the right cluster\?/);
 });
 
 test('tail -f delivers later commits until Ctrl-C', async () => {
-  const child = startCommand(['tail', '-f', '-o', 'ndjson', '--type', 'late'], { url: cluster.url });
+  const child = startCommand([...TAIL, '-f', '-o', 'ndjson', '--type', 'late'], { url: cluster.url });
   let out = '';
   child.stdout?.setEncoding('utf8').on('data', (text: string) => {
     out += text;
@@ -254,7 +258,7 @@ test('tail -f delivers later commits until Ctrl-C', async () => {
 });
 
 test('a pipe that closes early is not an error', async () => {
-  const child = startCommand(['tail', '-f', '-o', 'ndjson'], { url: cluster.url });
+  const child = startCommand([...TAIL, '-f', '-o', 'ndjson'], { url: cluster.url });
   child.stdout?.once('data', () => child.stdout?.destroy());
   const ended = exitOf(child);
   await until('the first line', () => child.stdout?.destroyed === true);
@@ -345,7 +349,7 @@ test('import reads CSV from standard input, and reports the detected format', as
   const { submitted, committed } = JSON.parse(result.out) as { submitted: number; committed: number };
   assert.deepEqual([submitted, committed], [2, 2]);
   assert.deepEqual(
-    (await lines('tail', '--type', 'csv')).map((one) => one.data),
+    (await lines(...TAIL, '--type', 'csv')).map((one) => one.data),
     [
       { id: 'c1', account: 'alice', cents: '0500' },
       { id: 'c2', account: 'bo,b', cents: '7' },
@@ -392,10 +396,10 @@ test('a key shared by two different lines is reported with both lines, and nothi
 });
 
 test('bad input is refused with a code, a next step and an exit status, and writes nothing', async () => {
-  const before = (await lines('tail')).length;
+  const before = (await lines(...TAIL)).length;
   assert.match(await refused(2, 'submit', '--partition', '3', 'x'), /UNKNOWN_PARTITION/);
   assert.match(await refused(2, 'tail', '--partition', '9'), /UNKNOWN_PARTITION/);
-  assert.match(await refused(2, 'tail', '--node', 'n9'), /UNKNOWN_NODE/);
+  assert.match(await refused(2, ...TAIL, '--node', 'n9'), /UNKNOWN_NODE/);
   assert.match(await refused(2, 'submit', '--key', 'k'.repeat(65), 'x'), /INVALID.*64/);
   assert.match(await refused(2, 'submit', '--type', 'ledgerline.void', 'x'), /INVALID/);
   assert.match(await refused(2, 'submit', '--type', '', 'x'), /INVALID/);
@@ -413,7 +417,7 @@ test('bad input is refused with a code, a next step and an exit status, and writ
   assert.match(await refused(2, 'submit', '--lock', 'own:alice', 'x'), /USAGE/);
   assert.match(await refused(2, 'frobnicate'), /USAGE/);
   assert.match(await refused(2, 'tail', '--nonsense'), /USAGE/);
-  assert.equal((await lines('tail')).length, before);
+  assert.equal((await lines(...TAIL)).length, before);
 });
 
 test('an unreachable cluster causes exit code 3', async () => {
@@ -423,14 +427,7 @@ test('an unreachable cluster causes exit code 3', async () => {
 });
 
 test('every client command prints valid JSON, also for its errors', async () => {
-  const good = [
-    ['status'],
-    ['tail'],
-    ['get', '1'],
-    ['lookup', 'x', '--partition', '1'],
-    ['resolve', 'y', '--partition', '1'],
-    ['submit', 'z'],
-  ];
+  const good = [['status'], TAIL, ['get', '1'], ['lookup', 'x', '--partition', '1'], ['resolve', 'y', '--partition', '1'], ['submit', 'z']];
   for (const args of good) {
     const json = await commands.run(...args, '-o', 'json');
     assert.equal(json.code, 0, json.err);
@@ -447,10 +444,10 @@ test('every client command prints valid JSON, also for its errors', async () => 
 
 // Runs last, because it stops two nodes.
 test('without a quorum, reads exit with 4 and writes fail, and both recover when the nodes return', async () => {
-  const before = await lines('tail');
+  const before = await lines(...TAIL);
   await cluster.kill('n1');
   await cluster.kill('n2');
-  const tail = await commands.run('tail', '--timeout', '3s');
+  const tail = await commands.run(...TAIL, '--timeout', '3s');
   assert.equal(tail.code, 4, tail.err);
   assert.match(tail.err, /NO_QUORUM/);
   const submit = await commands.run('submit', '--key', 'no-quorum', '--timeout', '3s', 'x');
@@ -460,14 +457,14 @@ test('without a quorum, reads exit with 4 and writes fail, and both recover when
   const partitions = (JSON.parse(status.out) as { partitions: { committed: unknown; nodes: { id: string; role: string }[] }[] }).partitions;
   assert.equal(partitions[0]?.committed, null);
   assert.equal(partitions[0]?.nodes.find((node) => node.id === 'n1')?.role, 'unreachable');
-  const alone = await commands.run('tail', '--node', 'n3', '-o', 'ndjson');
+  const alone = await commands.run(...TAIL, '--node', 'n3', '-o', 'ndjson');
   assert.equal(alone.code, 0, alone.err);
   assert.match(alone.err, /there is no quorum: n3 has the log up to offset \d+; more may be committed/);
   assert.equal(alone.out.trimEnd().split('\n').length, before.length);
-  const last = await commands.run('tail', '--node', 'n3', '--last', '1');
+  const last = await commands.run(...TAIL, '--node', 'n3', '--last', '1');
   assert.equal(last.err.match(/there is no quorum/g)?.length, 1, last.err);
   assert.equal((await commands.run('get', '1', '--node', 'n3')).code, 0);
-  const away = await commands.run('tail', '--node', 'n1', '--timeout', '2s');
+  const away = await commands.run(...TAIL, '--node', 'n1', '--timeout', '2s');
   assert.ok(away.code === 4 || away.code === 3, away.err);
   await until('n3 says in its log what stands still, and who does not respond', async () =>
     (await linesLogged(cluster, 'n3', 'OUTAGE')).some(
@@ -476,9 +473,9 @@ test('without a quorum, reads exit with 4 and writes fail, and both recover when
   );
   cluster.startNode('n1');
   cluster.startNode('n2');
-  await until('the cluster serves again', async () => (await commands.run('tail', '--timeout', '5s')).code === 0, 60_000);
+  await until('the cluster serves again', async () => (await commands.run(...TAIL, '--timeout', '5s')).code === 0, 60_000);
   await until('n3 says that it is over', async () => (await linesLogged(cluster, 'n3', 'the outage is over')).length > 0);
-  assert.deepEqual((await lines('tail')).slice(0, before.length), before);
+  assert.deepEqual((await lines(...TAIL)).slice(0, before.length), before);
 });
 
 test('a command exits when it is done, even if an address in its URL is unresponsive', async (t) => {

@@ -77,7 +77,10 @@ test('printed commands reach the same key, partition and cluster', { timeout: 12
     assert.equal((await submit('{"cents":100}', '-')).code, 0);
     assert.equal((await command(['submit', ...typed, '--deltas', '-'], { input: '[{"put":"a","value":"1"}]' })).code, 0);
     assert.equal((await commandInProcess(['submit', ...typed, '--', '-'])).code, 0);
-    assert.match((await commandInProcess(['tail', ...typed])).out, /\{"cents":100\} +key piped\n.*put a.*\n.*transaction {2}- {3}key/);
+    assert.match(
+      (await commandInProcess(['tail', '--partition', '1', ...typed])).out,
+      /\{"cents":100\} +key piped\n.*put a.*\n.*transaction {2}- {3}key/,
+    );
   });
 
   await context.test('bytes that are not UTF-8 are refused', { skip: needs('Linux') }, async () => {
