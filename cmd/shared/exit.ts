@@ -104,8 +104,8 @@ const EXIT_OF_CODE: Readonly<Record<string, ExitCode>> = {
 export function describeError(error: unknown): ErrorReport {
   if (error instanceof CommandError) {
     const outcome = error.exit === EXIT.outcomeUnknown ? 'unknown' : 'none';
-    const positions = isCodedError(error.cause) ? positionsOf(error.cause) : {};
-    return { code: error.code, message: withoutCode(error), hint: error.hint, outcome, exit: error.exit, ...positions };
+    const details = isCodedError(error.cause) ? { ...positionsOf(error.cause), ...paidKeyOf(error.cause) } : {};
+    return { code: error.code, message: withoutCode(error), hint: error.hint, outcome, exit: error.exit, ...details };
   }
   if (isCodedError(error)) {
     const outcome = error.outcome === 'unknown' ? 'unknown' : 'none';
@@ -118,11 +118,15 @@ export function describeError(error: unknown): ErrorReport {
       exit,
       ...positionsOf(error),
       ...declineOf(error),
-      ...(error.paidKey === undefined ? {} : { paidKey: error.paidKey }),
+      ...paidKeyOf(error),
     };
   }
   const message = redacted(messageOf(error));
   return { code: 'FAILED', message, hint: '', outcome: 'none', exit: EXIT.failed };
+}
+
+function paidKeyOf({ paidKey }: CodedError): Pick<ErrorReport, 'paidKey'> {
+  return paidKey === undefined ? {} : { paidKey };
 }
 
 /** SDK hints mention SDK calls. The CLI replaces them with the equivalent commands. */
