@@ -88,7 +88,7 @@ describe('the arguments of commands', () => {
       'backup save @',
       'backup save out --from-data @',
       'backup verify @',
-      'restore @ --config x',
+      'restore @ --drill --config x',
       'log ls @',
       'log dump @',
       'log verify @',
