@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { type Ledgerline, LedgerlineError, type SubmitReceipt } from '@ledgerline/client';
 import { type ChaosHistory, chaosHistory, memoryLedger } from '@ledgerline/client/testing';
+import { CONTAINS_REFUND, TOPPED_UP_PAYER } from '#model/refund-refusals.js';
 import { checkEvidence } from '../../../../cmd/chaos/check/check-run.ts';
 import { readHistory } from '../../../../cmd/chaos/record/read-run.ts';
 import { Random } from '../../../../cmd/shared/random.ts';
@@ -15,11 +16,12 @@ import { ValidRun } from './valid-run.ts';
 const ORDERS = 80;
 const STEPS_PER_ORDER = 12;
 
-async function attempt(call: Promise<SubmitReceipt>): Promise<SubmitReceipt | undefined> {
+/** Resolves to undefined after a decline, or a refusal with one of these messages. */
+async function attempt(call: Promise<SubmitReceipt>, refusals: readonly string[] = []): Promise<SubmitReceipt | undefined> {
   try {
     return await call;
   } catch (error) {
-    if (LedgerlineError.is(error) && error.code === 'DECLINED') return undefined;
+    if (LedgerlineError.is(error) && (error.code === 'DECLINED' || refusals.includes(error.message))) return undefined;
     throw error;
   }
 }
@@ -36,9 +38,10 @@ async function runOrder(order: string, ledger: Ledgerline, history: ChaosHistory
     { account: 'cash', keep: cents(-40, 40) },
     { account: 'bank', atMost: 70n },
   ];
+  const topUp = random.pick([0n, 0n, 7n]);
   const legs = [
     { sources, to: 'escrow', amount: price },
-    { from: 'escrow', to: 'shop', amount: price - fee + random.pick([0n, 0n, 7n]) },
+    { from: 'escrow', to: 'shop', amount: price - fee + topUp },
     { from: 'escrow', to: 'fees', amount: fee },
     ...(price % 5n === 0n ? [{ from: 'fees', to: 'bank', amount: 0n }] : []),
     ...(random.chance(0.5) ? [{ from: 'issuer', to: 'points', amount: cents(0, 9) << 100n }] : []),
@@ -48,6 +51,7 @@ async function runOrder(order: string, ledger: Ledgerline, history: ChaosHistory
   const posted = (await accounts.transaction(order))?.legs ?? [];
   if (random.chance(0.3)) await accounts.transfer({ key: `${order}/payout`, from: 'shop', to: 'bank', amount: 10n ** 6n, upTo: true });
   const keys = [order];
+  const refusals = topUp > 0n ? [CONTAINS_REFUND, TOPPED_UP_PAYER] : [CONTAINS_REFUND];
   const reversal = () =>
     random.pick([
       { of: order, amount: cents(1, 10) },
@@ -56,14 +60,16 @@ async function runOrder(order: string, ledger: Ledgerline, history: ChaosHistory
       { of: random.pick(keys) },
       { of: random.pick(keys.slice(-3)), reinstate: true },
     ]);
+  // Otherwise a reinstatement rarely commits together with a partial refund.
+  const second = () => (random.chance(0.5) ? reversal() : { of: keys.at(-1) ?? order, reinstate: true });
   for (let step = 0; step < STEPS_PER_ORDER; step++) {
     const key = `${order}/${step}`;
     const input = reversal();
     const begin = () => ledger.begin({ type: 'dispute.v1', key }).reverse(input);
     const call = random.chance(0.65)
       ? history.record({ op: 'reverse', key, ...input }, () => accounts.reverse({ key, ...input }))
-      : (random.chance(0.6) ? begin().reverse(reversal()) : begin().transfer({ from: 'bank', to: 'fees', amount: 15n })).commit();
-    if ((await attempt(call)) !== undefined) keys.push(key);
+      : (random.chance(0.6) ? begin().reverse(second()) : begin().transfer({ from: 'bank', to: 'fees', amount: 15n })).commit();
+    if ((await attempt(call, refusals)) !== undefined) keys.push(key);
   }
 }
 

@@ -12,6 +12,7 @@ import { readRecordedArchives } from '../../../../log/data-directory.ts';
 import { nodeDisk } from '../../../../log/disk/node-disk.ts';
 import { emptyBase } from '../../../../log/format/log-end.ts';
 import type { ArchiveSource } from '../../../../log/identity/archive-source-file.ts';
+import { drillUnlessReplacing } from '../../../support/drill.ts';
 import { INCARNATION, SIZES } from '../../../support/log-fixture.ts';
 import { commandInProcess } from '../../../support/processes.ts';
 import { emptyArchive, regularArchive, type SavedArchive } from '../../log/archive/restore/saved-archive.ts';
@@ -48,7 +49,8 @@ async function restore({ directory }: SavedArchive, { flags = [] as string[], se
   await rm(data, { recursive: true, force: true });
   const initialMembers = [{ id: 'n1', peer: '127.0.0.1:1', client: '127.0.0.1:2' }];
   await writeFile(file, stringify({ node: { id: 'n1', data }, cluster: { initialMembers }, ...sections }));
-  const { code, err } = await commandInProcess(['restore', join(directory, 'backup'), '--drill', '--config', file, ...flags], { env });
+  const words = ['restore', join(directory, 'backup'), ...drillUnlessReplacing(flags), '--config', file, ...flags];
+  const { code, err } = await commandInProcess(words, { env });
   assert.equal(code, 0, err);
   const { source } = await readRecordedArchives(nodeDisk(), data, new Set(await nodeDisk().list(data)));
   return { source, warning: /cannot read .*/.exec(err)?.[0] ?? '' };
