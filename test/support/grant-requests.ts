@@ -22,7 +22,7 @@ const PATTERNS = [
   'users:alice',
   'users:bob',
   'users*b',
-  '*:',
+  '*s',
   'shop*',
   'zoë:*',
   '口*',

@@ -78,7 +78,8 @@ function resultForKey({ kind, key }: Extract<ScopedRead, { kind: 'transaction' |
   const declined = version !== undefined && 'declined' in version.outcome ? version.outcome : undefined;
   const isVoid = version === undefined || declined !== undefined;
   if (kind === 'resolve') return isVoid ? { kind: 'void', ...declined } : { kind: 'committed', offset };
-  if (kind === 'lookup') return offset === undefined ? { kind: 'not-yet' } : { kind: 'committed', offset, isVoid, ...declined };
+  if (kind === 'lookup')
+    return offset === undefined ? { kind: 'not-yet' } : { kind: isVoid ? 'void' : 'committed', offset, isVoid, ...declined };
   if (version !== undefined) return transactionOf(version, scope, log);
   const nothing = { legs: [], holds: [], balances: {}, assets: {}, changed: [], reverses: [], reversible: [], tags: {}, data: 'data' };
   return offset && { status: 'void', offset, key, ...nothing };

@@ -38,6 +38,13 @@ export function mayTail(scope: Scope, { accounts = [] }: TailConditions): boolea
   return scope.grant !== undefined && accounts.every((id) => scope.has('read', id));
 }
 
+/** Whether a grant without any key shows nothing to a filter, or hides a field that the filter tests. */
+export function hidesConditions({ grant }: Scope, { accounts, accountPrefixes, callers, tags, declined }: TailConditions): boolean {
+  if (!(accounts ?? accountPrefixes ?? callers ?? tags ?? declined)) return false;
+  if (grant === undefined || grant.keyPrefix !== '' || (grant.readKeys ?? []).length > 0) return false;
+  return grant.read.length === 0 || callers !== undefined || Object.keys(tags ?? {}).some((name) => !grant.readTags?.includes(name));
+}
+
 /** Whether the transaction is visible, and its visible fields meet every condition. */
 export function isDelivered(scope: Scope, version: Version, conditions: TailConditions): boolean {
   const visible = scope.visibleVersion(version);

@@ -19,7 +19,7 @@ import { runsOf } from '../../../support/property-runs.ts';
 import { refundCasesOf } from '../../../support/refund-operations.ts';
 import { type ScopedRead, someRead, submitRead } from '../../../support/scoped-reads.ts';
 import { comparable, expectedResult, FORBIDDEN, type KnownLog, transactionOf } from '../../../support/scoped-results.ts';
-import { isDelivered, mayTail, someConditions } from '../../../support/tail-model.ts';
+import { hidesConditions, isDelivered, mayTail, someConditions, type TailConditions } from '../../../support/tail-model.ts';
 
 const HISTORIES = runsOf(1);
 const FIRST_SEED = Number(process.env.PROPERTY_SEED ?? 1) * 10_000;
@@ -53,6 +53,7 @@ class History implements KnownLog {
   readonly #cases: Set<string>;
   readonly #hasTails: boolean;
   readonly #calls: { readonly caller: Caller; readonly call: SdkCall }[] = [];
+  readonly #matchedFilters = new Set<string>();
   readonly #generatedKeys = new Map<string, AccountTransaction['key']>();
 
   constructor(testing: MemoryLedger, clients: ReadonlyMap<Caller, Ledgerline>, { random, cases, hasTails, hasRefunds }: HistoryOptions) {
@@ -209,8 +210,10 @@ class History implements KnownLog {
     const range = { from: Math.max(1, this.lastOffset - TAIL_OFFSETS), to: this.lastOffset };
     const what = show({ caller, range, conditions, grant: scope.grant });
     const tail = collect((this.#clients.get(caller) as Ledgerline).tail({ ...range, ...conditions }));
+    if (this.#hidesCallers(caller, conditions)) return assert.rejects(tail, { code: 'INVALID', message: /`callers` cannot match/ }, what);
     this.#cases.add(`tail ${mayTail(scope, conditions) ? 'allowed' : 'refused'}`);
     if (!mayTail(scope, conditions)) return assert.rejects(tail, { code: FORBIDDEN, denial: 'scope' }, what);
+    if (hidesConditions(scope, conditions)) return assert.rejects(tail, { code: 'INVALID', message: /can never match/ }, what);
     const versions = this.model.versions.filter((version) => version.offset >= range.from && isDelivered(scope, version, conditions));
     const expected = versions.map((version) => {
       const { assets, declined, ...fields } = transactionOf(version, scope, this) as AccountTransaction;
@@ -223,6 +226,16 @@ class History implements KnownLog {
     }));
     assert.deepEqual([what, found.map(commonFieldsOf)], [what, expected.map(commonFieldsOf)]);
     if (versions.length > 0) for (const name of Object.keys(conditions)) this.#cases.add(`tail with ${name}`);
+  }
+
+  /** Without `readKeys`, a filter for other callers is valid only once the client has seen a transaction match it. */
+  #hidesCallers(caller: string, { callers }: TailConditions): boolean {
+    const scope = new Scope(this.model, caller);
+    const { keyPrefix = '', readKeys = [] } = scope.grant ?? {};
+    if (callers === undefined || callers.includes(caller) || keyPrefix === '' || readKeys.length > 0) return false;
+    const filter = show([caller, callers]);
+    if (this.model.versions.some((version) => isDelivered(scope, version, { callers }))) this.#matchedFilters.add(filter);
+    return !this.#matchedFilters.has(filter);
   }
 
   /** Half of the keys and holds have the caller's usual prefix. Some keys are those of its next requests. */
