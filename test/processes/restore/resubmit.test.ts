@@ -6,6 +6,7 @@ import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { memoryLedger } from '@ledgerline/client/testing';
+import { createToken } from '../../../cmd/gateway/token-edits.ts';
 import { withChange } from '../../planted-bugs/plant.ts';
 import { startGateway } from '../../support/gateway.ts';
 import { needs } from '../../support/prerequisites.ts';
@@ -79,14 +80,17 @@ const CASES: Readonly<Record<string, Case>> = {
 
 describe('resubmit.py', { skip: needs('Python') }, () => {
   const scope = new Cleanups();
-  let site: { directory: string; http: string; memory: Awaited<ReturnType<typeof memoryLedger>> };
+  let site: { directory: string; http: string; token: string; memory: Awaited<ReturnType<typeof memoryLedger>> };
   let cases = 0;
   before(async () => {
     const [directory, memory] = [await temporaryDirectory(scope), await memoryLedger({ partitions: 2 })];
     scope.after(() => memory.close());
     await mkdir(join(directory, 'tokens'));
-    await writeFile(join(directory, 'tokens/operator'), 'unchecked\n');
-    site = { directory, memory, http: (await startGateway(scope, memory.url, { env: { LEDGERLINE_TIMEOUT: '60s' } })).http };
+    const tokens = join(directory, 'tokens.txt');
+    const token = await createToken(tokens, { name: 'operator', role: 'admin' });
+    await writeFile(join(directory, 'tokens/operator'), `${token}\n`);
+    const { http } = await startGateway(scope, memory.url, { args: ['--tokens', tokens], env: { LEDGERLINE_TIMEOUT: '60s' } });
+    site = { directory, memory, http, token };
   });
   after(() => scope.run());
 
@@ -105,7 +109,7 @@ describe('resubmit.py', { skip: needs('Python') }, () => {
         name.replace(/_(\w?)/, (_, next) => next.toUpperCase()),
       )
       .replace(/(?<=[:[,])-?\d+(?=[,\]}])/g, '"$&"');
-    const headers = { 'content-type': 'application/json', 'idempotency-key': key };
+    const headers = { authorization: `Bearer ${site.token}`, 'content-type': 'application/json', 'idempotency-key': key };
     const response = await fetch(`${site.http}/v1/${ROUTES[call]}?partition=${partition}`, { method: 'POST', headers, body });
     const receipt = (await response.json()) as { offset: number } & Record<
       'legs' | 'holds',
