@@ -38,6 +38,12 @@ export class TestMachine implements Machine {
     this.root = root;
   }
 
+  /** The check of the configuration would refuse a test's empty genesis beside restored data. */
+  acceptAnyData(): void {
+    const run = this.run.bind(this);
+    this.run = async (words, env) => (words[1] === 'serve' ? { isOk: true, output: '' } : run(words, env));
+  }
+
   async run([program, ...args]: readonly string[], env: Readonly<Record<string, string>> = {}) {
     const [action = '', unit = ''] = [args[0], args.at(-1)];
     if (action === 'serve') return commandInProcess(args, { env }).then(({ code, err }) => ({ isOk: code === 0, output: err }));

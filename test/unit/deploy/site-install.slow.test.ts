@@ -120,7 +120,7 @@ test('a node without data starts neither on a used archive nor on a changed loca
   assert.deepEqual(await install(), [NODE, GATEWAY]);
 });
 
-test('a restore needs a stopped cluster, keeps the gateway off, and happens once', async (t) => {
+test('a restore needs a stopped cluster, keeps the usual gateway off, and happens once', async (t) => {
   const { path, install, restore, change, archiveAt, machine, data, printed, markBootstrapped } = await setUp(t);
   cpSync('test/fixtures/backup-format-1', path('backup'), { recursive: true });
   const config = { cluster: { partitions: 2 } };
@@ -138,9 +138,12 @@ test('a restore needs a stopped cluster, keeps the gateway off, and happens once
   await assert.rejects(restore(), /still serves/);
   machine.cluster.output = '';
   await restore();
-  assert.deepEqual([...machine.active], [NODE]);
+  assert.deepEqual([...machine.active], [NODE, 'ledgerline-reconcile.service']);
   assert.doesNotMatch(printed.join(''), /ledgerline serve/);
   await restoring(true);
+  await assert.rejects(install(), /has not started/);
+  markBootstrapped();
+  machine.acceptAnyData();
   await install();
   assert.deepEqual([...machine.active], [NODE, GATEWAY]);
 
@@ -165,7 +168,8 @@ test('the files of format 1 stay readable', async (t) => {
 
 test('an older or diverged site lifts no revocation of a certificate, and can merge the lists', async (t) => {
   const { path, install, restore, change, archiveAt, machine, copySite, returnToCopy } = await setUp(t);
-  const serials = ['operator', 'prometheus'].map((name) => new X509Certificate(readFileSync(path(`site/certs/${name}.crt`))).serialNumber);
+  const serialOf = (name: string) => new X509Certificate(readFileSync(path(`site/certs/${name}.crt`))).serialNumber;
+  const serials = ['operator', 'prometheus'].map(serialOf);
   const installed = async () =>
     [...((await crlIn(path('root/etc/ledgerline/crl.pem')))?.entries().keys() ?? [])].map((one) => one.toUpperCase());
   copySite();
@@ -179,6 +183,8 @@ test('an older or diverged site lifts no revocation of a certificate, and can me
   machine.active.clear();
   await assert.rejects(restore(), /lacks revocations/);
   assert.deepEqual(await installed(), serials.slice(0, 1));
+  // Giving up the restore also revokes the certificate of its gateway.
+  serials.push(serialOf('gateway.reconcile'));
   appendFileSync(path('site/certs/crl.pem'), readFileSync(path('root/etc/ledgerline/revocations.pem')));
   assert.match(await change({}), /New certificates: operator\./);
   await install();

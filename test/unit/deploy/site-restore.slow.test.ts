@@ -39,9 +39,7 @@ async function setUp(t: TestContext, more: object = {}) {
     bootstrap(): void {
       mkdirSync(`${data}/key-index`, { recursive: true });
       writeFileSync(`${data}/genesis`, '');
-      // The check of the configuration would refuse this genesis beside restored data.
-      machine.run = async (words, env) =>
-        words[1] === 'serve' ? { isOk: true, output: '' } : TestMachine.prototype.run.call(machine, words, env);
+      machine.acceptAnyData();
     },
     loseData(): void {
       machine.active.clear();
