@@ -107,7 +107,7 @@ spec:
             - prepare
             - {{ print "--config-text=" (include "ledgerline.nodeConfig" . | fromYaml | toJson) | quote }}
             - --replicas={{ .Values.replicas }}
-            {{- /* An earlier image refuses this flag. It would need options for its safe behaviour, which are not set. */}}
+            {{- /* An earlier image, which is safe only with options that are not set, refuses this flag. */}}
             - --needs-image=0.9.0
             {{- with (.Values.tls.issuerRef).name }}
             - {{ print "--issuer=" . | quote }}
