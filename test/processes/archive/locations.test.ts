@@ -1,7 +1,7 @@
 // A node whose archive is unmounted, replaced by a new one, moved, and finally lost, with the steps of
 // docs/operating/archive.md.
 import assert from 'node:assert/strict';
-import { readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { pathToFileURL } from 'node:url';
@@ -36,6 +36,8 @@ test('history stays readable wherever its archive is, and its absence is reporte
 
   await cluster.stop();
   await rename(pathOf('first'), pathOf('volume'));
+  // The mount point stays behind.
+  await mkdir(pathOf('first'));
   await restart('first');
   await untilFailure(ledger, 'DAMAGED');
   assert.deepEqual([await checkExit(), await readdir(pathOf('first'))], [1, []]);
