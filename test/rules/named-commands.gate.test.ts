@@ -13,7 +13,7 @@ const COMMANDS = commandTree();
 const ACCEPTED = new Error('the arguments are valid');
 
 /** Stored files and certificates have identifiers that look like commands. Only the files below may contain them. */
-const IDENTIFIER = /^(?:ancestry|archive|archive-source|authority|backup-of|data|genesis|identity|joined|journal|restored-from)$/;
+const IDENTIFIER = /^(?:ancestry|archive|archive-source|authority|backup-of|data|drill|genesis|identity|joined|journal|restored-from)$/;
 const DEFINES_IDENTIFIERS = /^log\/|^cmd\/shared\/certs-directory\.ts$/;
 
 /** The words up to the end of a command's name, or up to the first word that is not a command. */

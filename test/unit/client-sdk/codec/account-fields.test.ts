@@ -138,8 +138,9 @@ test('the fast parser declines a leg with any other field', () => {
         } catch (error) {
           assert.ok(error instanceof EnvelopeError && error.message.startsWith('account operation 0: '), String(error));
         }
-        // An empty `at_least` is absent, so the canonical encoding is that of a plain leg.
-        assert.equal(packed !== undefined, number === codec.OPERATIONS.leg.fields.atLeast?.number && other[1] === 0);
+        // An empty `at_least` is absent, unless it would lift the limit of `up_to`. The leader must then refuse it.
+        const isEmptyAtLeast = number === codec.OPERATIONS.leg.fields.atLeast?.number && other[1] === 0;
+        assert.equal(packed !== undefined, isEmptyAtLeast && upTo.length === 0);
       }
     }
   }
