@@ -47,6 +47,12 @@ export class Configurations {
     return (this.changes.at(-2) ?? defined(this.changes[0], 'a configuration')).configuration;
   }
 
+  /** The index from which the node has been no elector, as far as the history is known. `undefined` if it is one. */
+  nonElectorSince(id: NodeId): number | undefined {
+    const last = this.changes.findLastIndex(({ configuration }) => isElector(configuration, id));
+    return this.changes[last + 1]?.index;
+  }
+
   append(change: ConfigurationChange): void {
     assert(change.index > this.currentIndex, 'membership entries have increasing indexes');
     this.changes.push(change);

@@ -1,8 +1,9 @@
 // Leader election (Raft §5.2, §5.4.1) with pre-vote (thesis §9.6) and check-quorum (thesis §6.2).
 
+import { defined } from '../vocabulary/assert.ts';
 import type { PreVoteReply, PreVoteRequest, VoteReply, VoteRequest } from '../vocabulary/messages.ts';
 import { roundTripFactor } from '../vocabulary/raft-timing.ts';
-import type { NodeId } from '../vocabulary/types.ts';
+import type { LogPosition, NodeId } from '../vocabulary/types.ts';
 import { isEligible, otherElectors } from './configurations.ts';
 import { isHardStateDurable } from './durability.ts';
 import { comparePositions } from './log-terms.ts';
@@ -193,11 +194,24 @@ function canVoteFor({ state }: StepContext, candidate: NodeId): boolean {
   return state.votedFor === candidate || (state.votedFor === undefined && state.leader === undefined);
 }
 
-/** Raft §5.4.1: the candidate's log must be at least as up to date as this node's log and its claim. */
-function isLogUpToDate({ state }: StepContext, message: { readonly lastIndex: number; readonly lastTerm: number }): boolean {
+/** Raft §5.4.1: the candidate's log must be at least as up to date as the required entry and this node's claim. */
+function isLogUpToDate(context: StepContext, message: { readonly lastIndex: number; readonly lastTerm: number }): boolean {
+  const { claim } = context.state;
   const last = { index: message.lastIndex, term: message.lastTerm };
-  if (comparePositions(last, state.log.lastPosition) < 0) return false;
-  return state.claim === undefined || comparePositions(last, state.claim) >= 0;
+  const required = requiredEntry(context);
+  if (comparePositions(last, required) < 0) return false;
+  return claim === undefined || comparePositions(last, claim) >= 0;
+}
+
+/**
+ * An elector requires its last entry. Any other node omits the uncommitted entries since it ceased to be one. It cannot
+ * campaign with them, so requiring them could block the only node that can win. No commit relies on its copy of them:
+ * a leader counts it only after a joint configuration has added it, which also needs a majority of the outgoing voters.
+ */
+function requiredEntry({ config, state }: StepContext): LogPosition {
+  const { log, configurations, commitIndex } = state;
+  const index = Math.max(commitIndex, configurations.nonElectorSince(config.id) ?? log.lastIndex);
+  return { index, term: defined(log.termAt(index), 'the term of the required entry') };
 }
 
 function addVote(votes: NodeId[], from: NodeId): void {

@@ -64,10 +64,17 @@ export const RAFT_BUGS = {
   'shorter-log-gets-vote': {
     story: 'With equal last terms a shorter log gets the vote: a leader without a committed entry (Raft §5.4.1).',
     file: 'consensus/core/election.js',
-    find: 'if (comparePositions(last, state.log.lastPosition) < 0)',
-    replace: 'if (last.term < state.log.lastTerm)',
+    find: 'if (comparePositions(last, required) < 0)',
+    replace: 'if (last.term < required.term)',
     simulator: ['leader-completeness'],
     model: { rules: ['vote-up-to-date'], seed: 1 },
+  },
+  'former-voter-votes-for-any-log': {
+    story: 'A node that is no longer a voter votes for a candidate that has missed its removal.',
+    file: 'consensus/core/election.js',
+    find: 'Math.max(commitIndex, configurations.nonElectorSince(config.id) ?? log.lastIndex)',
+    replace: 'configurations.nonElectorSince(config.id) === undefined ? log.lastIndex : log.base.index',
+    plays: 'vote-up-to-date',
   },
   'two-votes-a-term': {
     story: 'A node votes for every candidate that asks, even within one term.',

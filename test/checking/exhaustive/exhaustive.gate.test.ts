@@ -1,4 +1,4 @@
-// The default exhaustive search, with 130,000 states over all scopes, and tests of the search itself.
+// The default exhaustive search, with 145,000 states over all scopes, and tests of the search itself.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { configurationOf, isQuorumOf, jointOf, maybeLeft, membersOf, renamedMembers } from './members.ts';
@@ -8,7 +8,7 @@ import { Search } from './search.ts';
 import { play, shortened } from './shorten.ts';
 import { Worlds } from './world.ts';
 
-const STATES = 130_000;
+const STATES = 145_000;
 
 /** Small enough to be searched completely. */
 const ONE_ELECTION: Scope = {

@@ -3,6 +3,7 @@
 
 import { comparePositions } from '../../../consensus/core/log-terms.ts';
 import { assert } from '../../../consensus/vocabulary/assert.ts';
+import type { LogPosition } from '../../../consensus/vocabulary/types.ts';
 import type { Note } from './local.ts';
 import { changesAfter, entryAt, isMatching, type Log, lastPosition, logEnd, termAt, termOf } from './log.ts';
 import { isQuorumOf, type Members } from './members.ts';
@@ -33,6 +34,8 @@ export interface Seen {
   /** The configuration in effect now, and the one that would be after a crash. */
   readonly members: Members;
   readonly diskMembers: Members;
+  /** The position that a candidate's log must reach to get this node's vote after a crash. */
+  readonly required: LogPosition;
 }
 
 export class Violation extends Error {
@@ -209,7 +212,7 @@ function checkDurable(nodes: readonly Seen[], { index, entry, members }: Committ
       if (holds(log, index, entry)) continue;
       const last = lastPosition(log);
       const mayVote = (voter: number) =>
-        voter === node || nodes.some((other) => other.node === voter && comparePositions(last, lastPosition(other.disk)) >= 0);
+        voter === node || nodes.some((other) => other.node === voter && comparePositions(last, other.required) >= 0);
       if (isQuorumOf(asked, mayVote))
         throw new Violation(
           'leader-completeness',

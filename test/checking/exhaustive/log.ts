@@ -5,7 +5,7 @@ import type { ConfigurationChange } from '../../../consensus/core/interface.ts';
 import { LogTerms } from '../../../consensus/core/log-terms.ts';
 import { assert } from '../../../consensus/vocabulary/assert.ts';
 import type { LogPosition, TermRun } from '../../../consensus/vocabulary/types.ts';
-import { configurationOf, type Members } from './members.ts';
+import { configurationOf, isElectorOf, type Members } from './members.ts';
 
 /**
  * Entries after `base`, each `256 * members + 4 * term + node`; members is 0 unless it is a membership entry. Terms
@@ -64,6 +64,14 @@ export function termAt(log: Log, index: number): number | undefined {
 export function lastPosition(log: Log): LogPosition {
   const last = log.entries.at(-1);
   return { index: logEnd(log), term: last === undefined ? log.base.term : termOf(last) };
+}
+
+/** The least that a node with this log requires of a candidate: the last entry before which, or at which, it voted. */
+export function requiredPosition(log: Log, { node, before }: { readonly node: number; readonly before: Members }): LogPosition {
+  const isElectorAt = (index: number) => isElectorOf(membersAt(log, index, before), node);
+  let index = logEnd(log);
+  while (index > log.base.index && !isElectorAt(index) && !isElectorAt(index - 1)) index--;
+  return { index, term: termAt(log, index) ?? 0 };
 }
 
 export function runsOf(log: Log): readonly TermRun[] {

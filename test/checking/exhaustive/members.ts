@@ -31,6 +31,10 @@ export function votersOf(members: Members): number {
   return members % HALF;
 }
 
+export function isElectorOf(members: Members, node: number): boolean {
+  return ((members | (members >> NODES_MAX)) & (1 << node)) !== 0;
+}
+
 /** Whether the nodes that satisfy `has` are a majority of each half. Independent of the core's implementation. */
 export function isQuorumOf(members: Members, has: (node: number) => boolean): boolean {
   return [members % HALF, (members >> NODES_MAX) % HALF].every((half) => half === 0 || isMajority(half, has));

@@ -8,7 +8,7 @@ import type { NodeId } from '../../../consensus/vocabulary/types.ts';
 import { Dumps } from './dumps.ts';
 import { advance, checkAll, type History, historyOf, type Seen, Violation, withRead } from './history.ts';
 import { type Action, act, type Local, type Note, type Packet, partsOf, startedFrom, startingSnapshot } from './local.ts';
-import { entryOf, logEnd, membersAt } from './log.ts';
+import { entryOf, logEnd, membersAt, requiredPosition } from './log.ts';
 import { configurationOf, jointOf, type Members, maybeLeft, membersOf, votersOf } from './members.ts';
 import type { Scope, Start } from './scopes.ts';
 import { type Hashes, hashesOf, leastSum, renamedHistory, renamedLocal, renamedPacket } from './symmetry.ts';
@@ -326,7 +326,9 @@ export class Model {
       throw new Violation('in-force', `n${node + 1} uses a different configuration than the one in its log`);
     }
     const diskMembers = membersAt(disk.log, logEnd(disk.log), startingSnapshot(disk).members) || GENESIS;
-    const view = this.#views.of([memory, disk.log, members, diskMembers]);
+    const atDiskBase = disk.snapshots.find(({ index }) => index === disk.log.base.index)?.members ?? 0;
+    const required = requiredPosition(disk.log, { node, before: atDiskBase || GENESIS });
+    const view = this.#views.of([memory, disk.log, members, diskMembers, required]);
     assert(view < VIEWS_MAX, 'the number of distinct logs is below VIEWS_MAX');
     return {
       node,
@@ -342,6 +344,7 @@ export class Model {
       disk: disk.log,
       members,
       diskMembers,
+      required,
       view,
     };
   }

@@ -61,6 +61,8 @@ const GENESIS = 0b0111;
 const REMOVALS = [0b0011, 0b0101, 0b0110];
 /** n4 replaces any one of them. */
 const REPLACEMENTS = [0b1011, 0b1101, 0b1110];
+/** The first entry of n1, which adds n4 as a learner. */
+const WITH_LEARNER = [1, 0, GENESIS + 256 * 0b1000] as const;
 
 const NEW: readonly Start[] = [0, 1, 2].map(() => ({ term: 0, entries: [] }));
 
@@ -158,6 +160,20 @@ export const SCOPES: readonly Scope[] = [
     ],
     committed: 1,
     targets: [...REMOVALS, ...REPLACEMENTS],
+    budget: { timeouts: 2, changes: 1, crashes: 1 },
+  },
+  {
+    name: 'newer-learner',
+    story: 'one node has started to promote a learner, which has the only other copy of a later term',
+    appends: 'single',
+    start: [
+      { term: 2, entries: [WITH_LEARNER, [1, 0, jointOf(GENESIS, 0b1111)]] },
+      { term: 2, votedFor: 2, entries: [WITH_LEARNER] },
+      { term: 2, votedFor: 2, entries: [WITH_LEARNER, [2, 2]] },
+      { term: 2, entries: [WITH_LEARNER, [2, 2]] },
+    ],
+    committed: 1,
+    targets: [0b1111, ...REPLACEMENTS],
     budget: { timeouts: 2, changes: 1, crashes: 1 },
   },
 ];

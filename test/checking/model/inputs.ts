@@ -2,7 +2,7 @@
 // The other files in this folder check the resulting writes, commits and messages.
 import type { Message } from '../../../consensus/vocabulary/messages.ts';
 import type { LogPosition } from '../../../consensus/vocabulary/types.ts';
-import { checkChanges } from './members.ts';
+import { checkChanges, nonElectorSince } from './members.ts';
 import { durableIndexOf, holds, isAtLeast, isStanding, lastIndexOf, persist } from './model-node.ts';
 import { noteAnswered, noteRead } from './reads.ts';
 import type { RecordOf, Step } from './step.ts';
@@ -67,11 +67,16 @@ function maybeVote(step: Step, message: Extract<Message, { readonly kind: 'vote-
   node.votedFor = message.from;
 }
 
-/** Checks that the candidate's log is at least as up to date as this node's log and its claim. */
+/**
+ * Checks that the candidate's log is at least as up to date as this node's claim, and as its log up to the entry that
+ * ended its time as a voter.
+ */
 export function checkUpToDate(step: Step, asked: { readonly lastIndex: number; readonly lastTerm: number }): void {
   const { node } = step;
   const log: LogPosition = { index: asked.lastIndex, term: asked.lastTerm };
-  const own: LogPosition = { index: lastIndexOf(node), term: step.after.lastTerm };
+  const removal = nonElectorSince(node);
+  const own: LogPosition =
+    removal === undefined ? { index: lastIndexOf(node), term: step.after.lastTerm } : { index: removal, term: node.log[removal] ?? 0 };
   step.allow(isAtLeast(log, own), 'vote-up-to-date', `a log up to ${text(log)} is behind ${text(own)}`);
   step.allow(node.claim === null || isAtLeast(log, node.claim), 'claim-binds', `a log up to ${text(log)} does not reach the claim`);
 }

@@ -32,6 +32,14 @@ export function isElector({ voters, outgoing }: Configuration, node: NodeId): bo
   return voters.includes(node) || outgoing.includes(node);
 }
 
+/** The first membership entry from which on the node is in no half, or `undefined` if it is in one now. */
+export function nonElectorSince({ id, members }: Pick<ModelNode, 'id' | 'members'>): number | undefined {
+  let since: number | undefined;
+  for (const [index, configuration] of [...members].sort(([one], [other]) => one - other))
+    since = isElector(configuration, id) ? undefined : (since ?? index);
+  return since;
+}
+
 export function membersText({ voters, outgoing, learners }: Configuration): string {
   return `${[...voters].sort().join(' ')} / ${[...outgoing].sort().join(' ')} / ${[...learners].sort().join(' ')}`;
 }
