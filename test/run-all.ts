@@ -80,7 +80,7 @@ await runJobs((phase) => jobsOf(phase, sources, coverage), {
   printsPassedTests: sources.length === 1,
 });
 writeTimes(outcomes);
-const { text, hasPassed } = summarize(outcomes, performance.now(), options.strict === true ? EXPECTED_SKIPS : undefined);
+const { text, hasPassed } = summarize(outcomes, performance.now(), { expectedSkips: options.strict === true ? EXPECTED_SKIPS : undefined });
 console.log(text);
 if (stop.aborted) console.log('Interrupted: not all tests ran.');
 else process.exitCode = hasPassed ? 0 : 1;

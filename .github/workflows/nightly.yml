@@ -1,5 +1,4 @@
-# Runs all tests, and the simulator on new seeds, every night. The log names each failing seed, which `make shrink`
-# minimizes.
+# Runs the nightly jobs of docs/internals/ci.md.
 name: Nightly
 
 on:
@@ -13,11 +12,27 @@ permissions:
 jobs:
   test:
     runs-on: ubuntu-latest
-    timeout-minutes: 180
+    timeout-minutes: 120
+    strategy:
+      fail-fast: false
+      matrix:
+        job:
+          - unit
+          - default-node
+          - simulation
+          - seeds
+          - planted-bugs
+          - chaos
+          - chaos-bugs
+          - archive
+          - recovery
+          - cluster
+          - feeds
+          - interfaces
     steps:
       - uses: actions/checkout@v6
         with:
-          # The compatibility tests build the releases from the history.
+          # The upgrade tests build the last release from the history.
           fetch-depth: 0
           persist-credentials: false
       - uses: actions/setup-node@v6
@@ -26,21 +41,9 @@ jobs:
           node-version: 20
       - uses: mamba-org/setup-micromamba@v2
       # Root installs the optional programs, and mounts the file systems of the power cuts.
-      - run: sudo env "PATH=$PATH" .ci/run --all
+      - run: sudo env "PATH=$PATH" .ci/run ${{ matrix.job }}
       - if: failure()
         uses: actions/upload-artifact@v7
         with:
-          name: test-logs
+          name: test-logs-${{ matrix.job }}
           path: build/test-logs
-
-  simulate:
-    runs-on: ubuntu-latest
-    timeout-minutes: 360
-    steps:
-      - uses: actions/checkout@v6
-        with:
-          persist-credentials: false
-      - uses: actions/setup-node@v6
-        with:
-          node-version: lts/*
-      - run: make sim-daily

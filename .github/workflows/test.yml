@@ -23,7 +23,7 @@ jobs:
     steps:
       - uses: actions/checkout@v6
         with:
-          # The compatibility tests build the releases from the history.
+          # The upgrade tests build the last release from the history.
           fetch-depth: 0
           persist-credentials: false
       - uses: actions/setup-node@v6

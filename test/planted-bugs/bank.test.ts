@@ -4,7 +4,6 @@ import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { before, describe, test } from 'node:test';
-import { selectedBugs } from '../runner/selected-bugs.ts';
 import { sourceNamed, tierOf } from '../runner/tiers.ts';
 import { watchForHang } from '../support/hang-watch.ts';
 import { SIZE_VARIABLE } from '../support/property-runs.ts';
@@ -29,7 +28,7 @@ describe('the bug bank', { concurrency: 2 }, () => {
     seeds = await readSeeds();
   });
 
-  for (const bug of selectedBugs(caughtBy('simulator'))) {
+  for (const bug of caughtBy('simulator')) {
     test(`${bug.name}: ${bug.story}`, async (context) => {
       const recorded = seeds.get(bug.name);
       assert.ok(recorded !== undefined, 'no seed is recorded: run `make planted-bugs`');
@@ -49,7 +48,7 @@ describe('the bug bank', { concurrency: 2 }, () => {
 });
 
 describe('what unit tests catch', { concurrency: 2 }, () => {
-  for (const bug of selectedBugs(caughtBy('unit'))) {
+  for (const bug of caughtBy('unit')) {
     test(`${bug.name}: ${bug.story}`, async () => {
       for (const unit of [bug.unit].flat()) {
         const [, file = '', fails = ''] = /^(.*?): (.*)$/.exec(unit) ?? [];

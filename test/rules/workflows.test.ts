@@ -3,13 +3,15 @@ import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
 import { test } from 'node:test';
 import { parse } from 'yaml';
+import { NIGHTLY } from '../ci/jobs.ts';
 import { needs } from '../support/prerequisites.ts';
 import { files, read } from './repository.ts';
 
 interface Job {
   readonly if?: string;
   readonly needs?: string;
-  readonly strategy?: { readonly matrix: { readonly node: readonly string[] } };
+  readonly strategy?: { readonly matrix: Readonly<Record<string, readonly string[]>> };
+  readonly 'timeout-minutes': number;
   readonly steps: readonly { readonly run?: string; readonly with?: Readonly<Record<string, unknown>> }[];
 }
 
@@ -25,11 +27,16 @@ test('the workflows pass actionlint', { skip: needs('actionlint') }, () => {
   assert.match(lint(read('.github/workflows/test.yml').replace('matrix.node', 'matrix.planted')).stdout, /"planted" is not defined/);
 });
 
-test('the workflows run only make targets and the long form of CI, and use no secret', () => {
+test('the workflows run only make targets and the jobs of CI, and use no secret', () => {
   const commands = PATHS.flatMap((path) => Object.values(jobsOf(path)).flatMap(({ steps }) => steps.flatMap(({ run }) => run ?? [])));
-  assert.deepEqual(commands, ['sudo env "PATH=$PATH" .ci/run --all', 'make sim-daily', 'make gate', 'make release']);
+  assert.deepEqual(commands, [`sudo env "PATH=$PATH" .ci/run \${{ matrix.job }}`, 'make gate', 'make release']);
   for (const command of commands.slice(1)) assert.match(read('Makefile'), new RegExp(`^${command.replace('make ', '')}:`, 'm'));
   for (const path of PATHS) assert.doesNotMatch(read(path), /secrets\b|: write\b/, path);
+});
+
+test('every nightly job of CI is a job of the nightly workflow, with a limit of two hours', () => {
+  const { test: nightly } = jobsOf('.github/workflows/nightly.yml');
+  assert.deepEqual([nightly?.strategy?.matrix.job, nightly?.['timeout-minutes']], [Object.keys(NIGHTLY), 120]);
 });
 
 test('the tests run with the release history on the oldest and the newest Node.js, before a tag is packed', () => {

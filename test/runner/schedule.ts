@@ -12,35 +12,26 @@ export const FOLDERS: Folders = { compiled: resolve('build', 'test'), logs: reso
 /** The lines of a log that concern passed tests. */
 const PASSED_LINES = /^ *[✔▶].*\n/gm;
 
-export interface RunOptions<J extends Job> {
+export interface RunOptions {
   /** Terminates the running jobs, and omits the others. */
   readonly stop: AbortSignal;
-  /**
-   * Omits a job if it returns false at the job's start. No job then starts before the phase that would delay it has
-   * ended, because its duration would be unknown.
-   */
-  readonly mayStart?: ((job: J) => boolean) | undefined;
-  readonly onOutcome: (outcome: JobOutcome, job: J) => void;
+  readonly onOutcome: (outcome: JobOutcome) => void;
   readonly printsPassedTests?: boolean;
 }
 
-export async function runJobs<J extends Job>(
-  jobsIn: (phase: Phase) => readonly J[],
-  { stop, mayStart, onOutcome, printsPassedTests }: RunOptions<J>,
-): Promise<void> {
+export async function runJobs(jobsIn: (phase: Phase) => readonly Job[], { stop, onOutcome, printsPassedTests }: RunOptions): Promise<void> {
   // Each running job listens to the signal.
   setMaxListeners(Number.POSITIVE_INFINITY, stop);
   const progress = { done: 0, total: PHASES.flatMap(jobsIn).length };
-  await runPhases(async (phase, schedule) => {
-    if (mayStart !== undefined) await (schedule.timeoutStart ?? schedule.turn);
+  await runPhases((phase, schedule) => {
     const tasks = jobsIn(phase).map((job) => async () => {
-      if (stop.aborted || mayStart?.(job) === false) return;
+      if (stop.aborted) return;
       const outcome = await runJob(job, FOLDERS, { ...schedule, stop });
       progress.done++;
       console.log(progressLine(job, outcome, progress));
       if (printsPassedTests === true) console.log(readFileSync(outcome.log, 'utf8'));
       else if (hasFailed(outcome)) console.log(readFileSync(outcome.log, 'utf8').replace(PASSED_LINES, ''));
-      onOutcome(outcome, job);
+      onOutcome(outcome);
     });
     return runPool(tasks, phase.concurrency);
   });

@@ -9,6 +9,12 @@ export interface ExpectedSkip {
   readonly reason: string;
 }
 
+interface SummaryOptions {
+  readonly expectedSkips?: readonly ExpectedSkip[] | undefined;
+  /** Default: only the most expensive files. */
+  readonly listsAllTimes?: true;
+}
+
 export interface Summary {
   readonly text: string;
   readonly hasPassed: boolean;
@@ -19,15 +25,10 @@ export function hasFailed({ results }: JobOutcome): boolean {
 }
 
 export function progressLine(job: Job, outcome: JobOutcome, { done, total }: { done: number; total: number }): string {
-  const [first, ...others] = job.bugs?.map((bug) => `the bug ${bug}`) ?? job.sources;
+  const [first, ...others] = job.sources;
   const position = `[${String(done).padStart(String(total).length)}/${total}]`;
   const files = others.length === 0 ? first : `${first} and ${others.length} more`;
   return `${position} ${hasFailed(outcome) ? 'FAIL' : outcome.isStopped ? 'stop' : 'ok  '} ${seconds(outcome.elapsedMs)} ${seconds(totalCpuMs([outcome]))} CPU  ${files}`;
-}
-
-/** Whether the output of a run has the progress line of a failed process. */
-export function showsFailure(output: string): boolean {
-  return /^\[ *\d+\/\d+\] FAIL /m.test(output);
 }
 
 /** One line for each file with its elapsed and CPU time, the most expensive first. */
@@ -43,7 +44,7 @@ function totalCpuMs(outcomes: readonly JobOutcome[]): number {
 }
 
 /** With `expectedSkips`, every other skip counts as a failure. */
-export function resultsOf({ results }: JobOutcome, expectedSkips?: readonly ExpectedSkip[]): Result[] {
+function resultsOf({ results }: JobOutcome, expectedSkips?: readonly ExpectedSkip[]): Result[] {
   const isUnexpected = ({ kind, source, detail }: Result): boolean =>
     kind === 'skipped' && expectedSkips?.some((skip) => skip.source === source && skip.reason === detail) === false;
   return results.map((result) =>
@@ -51,12 +52,16 @@ export function resultsOf({ results }: JobOutcome, expectedSkips?: readonly Expe
   );
 }
 
-export function summarize(outcomes: readonly JobOutcome[], elapsedMs: number, expectedSkips?: readonly ExpectedSkip[]): Summary {
+export function summarize(
+  outcomes: readonly JobOutcome[],
+  elapsedMs: number,
+  { expectedSkips, listsAllTimes }: SummaryOptions = {},
+): Summary {
   const results = outcomes.flatMap((outcome) => resultsOf(outcome, expectedSkips));
   const ofKind = (kind: Result['kind']): Result[] => results.filter((result) => result.kind === kind);
   const [passed, failed, skipped] = [ofKind('passed'), ofKind('failed'), ofKind('skipped')];
   const lines = [
-    ...section('Most expensive files', timeLines(outcomes).slice(0, MOST_EXPENSIVE_COUNT)),
+    ...section('Most expensive files', timeLines(outcomes).slice(0, listsAllTimes ? undefined : MOST_EXPENSIVE_COUNT)),
     ...section('Skipped', skipLines(skipped)),
     ...section(
       'Failed',
@@ -79,7 +84,7 @@ function skipLines(skipped: readonly Result[]): string[] {
   return [...counts].map(([line, count]) => `${line} (${count} ${count === 1 ? 'test' : 'tests'})`).sort();
 }
 
-export function section(title: string, lines: readonly string[]): string[] {
+function section(title: string, lines: readonly string[]): string[] {
   return lines.length === 0 ? [] : ['', `${title}:`, ...lines.map((line) => `  ${line}`)];
 }
 

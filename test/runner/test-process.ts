@@ -8,7 +8,6 @@ import { pathToFileURL } from 'node:url';
 import { SIZE_VARIABLE } from '../support/property-runs.ts';
 import { readCpuReport } from './cpu-time.ts';
 import type { ReportLine, TestResult } from './reporter.ts';
-import { BUGS_VARIABLE } from './selected-bugs.ts';
 import { exitOf } from './stopping.ts';
 import { nameOf } from './tiers.ts';
 import { TURN_VARIABLE } from './turn.ts';
@@ -23,8 +22,6 @@ const USES_REGISTRY = 'processes/packages/package.test.ts';
 export interface Job {
   /** The files that share the process, such as `unit/log/frame.test.ts`. */
   readonly sources: readonly [string, ...string[]];
-  /** The planted bugs to which the file is restricted. */
-  readonly bugs?: readonly string[];
   /** Overrides the size of the run. */
   readonly size?: 'quick' | undefined;
   /** Whether to fix the seed of the property tests, which loads fast-check. */
@@ -76,7 +73,7 @@ export interface Schedule {
 }
 
 export async function runJob(job: Job, folders: Folders, schedule: Schedule = {}): Promise<JobOutcome> {
-  const name = [nameOf(job.sources[0]), job.bugs?.[0], job.size, newerNodeOf(job) && 'newer-node'].filter(Boolean).join('.');
+  const name = [nameOf(job.sources[0]), job.size, newerNodeOf(job) && 'newer-node'].filter(Boolean).join('.');
   const stem = join(folders.logs, name.replaceAll('/', '-'));
   const files = { entry: `${stem}.mjs`, report: `${stem}.ndjson`, cpu: `${stem}.cpu.json`, log: `${stem}.log` };
   mkdirSync(folders.logs, { recursive: true });
@@ -146,7 +143,6 @@ async function execute(
       NODE_V8_COVERAGE: job.coverage,
       // With this variable, every Node.js process parses the root certificates at startup, which takes about 70 ms.
       ...(job.sources.includes(USES_REGISTRY) ? {} : { NODE_EXTRA_CA_CERTS: undefined }),
-      ...(job.bugs !== undefined && { [BUGS_VARIABLE]: job.bugs.join() }),
       ...(job.size !== undefined && { [SIZE_VARIABLE]: job.size }),
       [TURN_VARIABLE]: turn === undefined ? undefined : '1',
     },

@@ -1,5 +1,5 @@
 // Divides the test files into three tiers. `make test` runs the quick tier, `make gate` adds the gate tier, and CI
-// selects from the slow tier. A file has the tier of its suite, unless its name has another: `x.slow.test.ts`.
+// adds part of the slow tier. A file has the tier of its suite, unless its name has another: `x.slow.test.ts`.
 import { existsSync } from 'node:fs';
 
 /** The suites that start no cluster of processes. */

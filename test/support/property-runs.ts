@@ -1,4 +1,4 @@
-// The size of random and exhaustive tests. `make test` and the fixed set of CI run them at the quick size, and
+// The size of random and exhaustive tests. `make test` and the fixed list of CI run them at the quick size, and
 // everything else at full size. PROPERTY_RUNS=10 runs ten times as many cases.
 
 /** Set to `quick` for the quick size. */

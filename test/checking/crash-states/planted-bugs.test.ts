@@ -3,7 +3,6 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { caughtBy } from '../../planted-bugs/bank.ts';
 import { withBug } from '../../planted-bugs/plant.ts';
-import { selectedBugs } from '../../runner/selected-bugs.ts';
 import { StateWorker } from './pool.ts';
 import { CI_STATES, shareOf } from './sample.ts';
 import { WORKLOADS } from './workloads.ts';
@@ -12,7 +11,7 @@ const count = shareOf(CI_STATES, WORKLOADS.length);
 const COPIED = ['test/checking/crash-states'];
 
 describe('planted bugs that the crash states expose', { concurrency: 2 }, () => {
-  for (const bug of selectedBugs(caughtBy('crashStates'))) {
+  for (const bug of caughtBy('crashStates')) {
     for (const workload of bug.crashStates) {
       test(`${bug.name}, by ${workload}: ${bug.story}`, (context) =>
         withBug(bug, { copied: COPIED }, async (root) => {

@@ -5,7 +5,6 @@ import { execFile } from 'node:child_process';
 import { describe, test } from 'node:test';
 import { caughtBy } from '../../planted-bugs/bank.ts';
 import { withBug } from '../../planted-bugs/plant.ts';
-import { selectedBugs } from '../../runner/selected-bugs.ts';
 import type { SearchResult } from './search.ts';
 
 const RUN_MS_MAX = 1_200_000;
@@ -13,7 +12,7 @@ const STATES_MAX = 100_000;
 const COPIED = ['test/checking/exhaustive', 'test/golden'];
 
 describe('bugs that the exhaustive search finds', { concurrency: 2 }, () => {
-  for (const bug of selectedBugs(caughtBy('exhaustive'))) {
+  for (const bug of caughtBy('exhaustive')) {
     test(`${bug.name}: ${bug.story}`, async () => {
       const { scope, expects } = bug.exhaustive;
       const { violation, states } = await withBug(bug, { copied: COPIED, hasAssertions: false }, (root) => search(root, scope));

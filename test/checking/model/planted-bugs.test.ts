@@ -2,7 +2,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { caughtBy } from '../../planted-bugs/bank.ts';
-import { selectedBugs } from '../../runner/selected-bugs.ts';
 import { withBugInTraces } from './seeds.ts';
 
 /**
@@ -11,7 +10,7 @@ import { withBugInTraces } from './seeds.ts';
 const OTHER_SEEDS = 20;
 
 describe('planted bugs are caught from the trace', { concurrency: 2 }, () => {
-  for (const bug of selectedBugs(caughtBy('model'))) {
+  for (const bug of caughtBy('model')) {
     const { rules, seed } = bug.model;
     test(`${bug.name}: ${bug.story}`, (context) =>
       withBugInTraces(bug, async (replay) => {

@@ -8,7 +8,6 @@ import { promisify } from 'node:util';
 import { PLAYS, playNames } from '../../golden/play.ts';
 import { caughtBy } from '../../planted-bugs/bank.ts';
 import { withBug } from '../../planted-bugs/plant.ts';
-import { selectedBugs } from '../../runner/selected-bugs.ts';
 
 const COPIED = ['test/golden', 'test/checking/model'];
 
@@ -17,7 +16,7 @@ const files = playNames()
   .map((name) => join(PLAYS, name));
 
 describe('planted bugs are detected in the traces of the golden scenarios', { concurrency: 2 }, () => {
-  for (const bug of selectedBugs(caughtBy('plays'))) {
+  for (const bug of caughtBy('plays')) {
     test(`${bug.name}: ${bug.story}`, () =>
       withBug(bug, { copied: COPIED, hasAssertions: false }, async (root) => {
         const { stdout } = await promisify(execFile)(process.execPath, [`${root}test/checking/model/play-worker.js`, ...files]);

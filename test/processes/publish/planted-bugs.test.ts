@@ -3,7 +3,6 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { caughtBy } from '../../planted-bugs/bank.ts';
 import { withBuggyCommand } from '../../planted-bugs/plant.ts';
-import { selectedBugs } from '../../runner/selected-bugs.ts';
 import { startNats } from '../../support/brokers/nats.ts';
 import { startRabbitMq } from '../../support/brokers/rabbitmq.ts';
 import { TestPostgres } from '../../support/postgres.ts';
@@ -49,7 +48,7 @@ const SCENARIOS = {
 };
 
 describe("what the publisher's tests catch", { skip: needs('PostgreSQL') }, () => {
-  for (const bug of selectedBugs(caughtBy('publisher'))) {
+  for (const bug of caughtBy('publisher')) {
     const { skip, run } = SCENARIOS[bug.publisher.scenario];
     test(`${bug.name}: ${bug.story}`, { skip }, () =>
       withBuggyCommand(bug, async (program) => {

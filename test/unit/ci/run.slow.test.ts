@@ -1,6 +1,6 @@
-// The real .ci/run in clones of a tiny project, whose tests fail or hang on request.
+// The real .ci/run in a tiny project, whose tests fail, hang or skip on request.
 import assert from 'node:assert/strict';
-import { execFileSync, spawn } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -10,8 +10,9 @@ import { describe, type TestContext, test } from 'node:test';
 import { needs } from '../../support/prerequisites.ts';
 import { until } from '../../support/processes.ts';
 
-/** Each is in another phase, so they run in this order. */
-const TESTS = { gate: 'checking/a.gate', mirror: 'processes/mirror/a', chaos: 'chaos/a' };
+/** Only `nightly` is neither in the gate nor in the fixed list. The others run in this order, each in its phase. */
+const TESTS = { gate: 'checking/a.gate', listed: 'processes/storage/damage', nightly: 'processes/mirror/a', chaos: 'chaos/run' };
+const ALL = ['make test', 'gate full', 'listed quick', 'chaos quick'];
 
 /**
  * Loads CI with a clock that a test can advance, by writing milliseconds to the file `skip`. That also fires the long
@@ -27,90 +28,66 @@ const MAIN = `const fs = require('node:fs');
     return timer;
   };
   import('${new URL('../../ci/main.js', import.meta.url)}');`;
-/** Beyond the time limit of a run that starts at `EARLY`, and within the timeout of a process test. */
-const SLOW_MS = 18 * 60_000;
-const EARLY = { elapsedSeconds: 8 * 60 };
 const HUNG_MS = 61 * 60_000;
 
 class Project {
   readonly #root = mkdtempSync(join(tmpdir(), 'ci-'));
-  #clone = join(this.#root, 'first');
+  readonly #clone = join(this.#root, 'clone');
 
   constructor(context: TestContext) {
     context.after(() => rmSync(this.#root, { recursive: true, force: true }));
-    this.#write('.ci/run', readFileSync('.ci/run', 'utf8'));
-    this.#write('.ci/setup.sh', `mkdir -p "$(dirname "$LEDGERLINE_NEWER_NODE")" && ln -sf '${process.execPath}' "$LEDGERLINE_NEWER_NODE"`);
-    this.#write('build/test/ci/main.js', MAIN);
-    this.#write('Makefile', '.PHONY: build test\nbuild coverage demo:\n\t@true\ntest:\n\t@echo quick >>../ran\n');
-    this.#write('.gitignore', 'build/ci\nbuild/test-logs\n');
-    this.#write('docs/guarantees.md', '');
+    this.write('.ci/run', readFileSync('.ci/run', 'utf8'));
+    const link = `mkdir -p "$(dirname "$LEDGERLINE_NEWER_NODE")" && ln -sf '${process.execPath}' "$LEDGERLINE_NEWER_NODE"`;
+    this.write('.ci/setup.sh', `printf 'installs %s;' "$@"; ${link}`);
+    this.write('build/test/ci/main.js', MAIN);
+    this.setMakeTest('true');
     for (const [name, path] of Object.entries(TESTS)) {
-      this.#write(`test/${path}.test.ts`, '');
-      this.#write(
+      this.write(`test/${path}.test.ts`, '');
+      this.write(
         `build/test/${path}.test.js`,
         `const fs = require('node:fs');
+        const fault = fs.readFileSync('../fault', 'utf8');
+        require('node:test').test('skippable', { skip: fault === '${name} skips' && 'needs a program' }, () => {});
         require('node:test').test('${name}', async () => {
-          fs.appendFileSync('../ran', '${name}\\n');
-          const fault = fs.readFileSync('../fault', 'utf8');
+          fs.appendFileSync('../ran', '${name} ' + (process.env.LEDGERLINE_TEST_SIZE ?? 'full') + '\\n');
           if (fault === '${name} fails') throw new Error('planted');
-          if (fault === '${name} hangs') await new Promise((resolve) => setTimeout(resolve, 120_000));
-          if (fault === '${name} is slow') fs.writeFileSync('../skip', '${SLOW_MS}');
-          if (fault === '${name} is slow') await new Promise((resolve) => setTimeout(resolve, 500));
-          if (fault === '${name} never ends') {
+          if (fault === '${name} is interrupted') await new Promise((resolve) => setTimeout(resolve, 120_000));
+          if (fault === '${name} hangs') {
             let skipMs = 0;
             await new Promise(() => setInterval(() => fs.writeFileSync('../skip', String((skipMs += ${HUNG_MS}))), 500));
           }
         });`,
       );
     }
-    this.#git('init', '--quiet');
-    this.commit('README');
-    this.#git('tag', 'release');
   }
 
-  commit(path: string, { message = 'Change a file' } = {}): void {
-    this.#write(path, message);
-    this.#git('add', '.');
-    this.#git('-c', 'user.name=test', '-c', 'user.email=test@example.com', 'commit', '--quiet', '--no-gpg-sign', '--message', message);
+  setMakeTest(recipe: string): void {
+    this.write('Makefile', `.PHONY: build test\nbuild:\n\t@true\ntest:\n\t@echo make test >>../ran; ${recipe}\n`);
   }
 
-  remove(path: string): void {
-    this.#git('rm', '--quiet', path);
-    this.commit('README', { message: `Remove ${path}` });
-  }
-
-  /** Creates the clone if it is new. */
-  moveTo(name: string): void {
-    const clone = join(this.#root, name);
-    if (!existsSync(clone)) this.#git('clone', '--quiet', '.', clone);
-    this.#clone = clone;
-  }
-
-  /** A run whose test hangs is terminated. Bash counts its time from `SECONDS`. */
-  async run(flags: readonly string[], { fault = '', elapsedSeconds = 0 } = {}): Promise<{ code: unknown; ran: string[]; output: string }> {
+  /** Bash counts its time from `SECONDS`. */
+  async run(args: readonly string[], { fault = '', elapsedSeconds = 0 } = {}): Promise<{ code: unknown; ran: string[]; output: string }> {
     const log = join(this.#root, 'ran');
     const ran = (): string[] => (existsSync(log) ? readFileSync(log, 'utf8').trimEnd().split('\n') : []);
     rmSync(log, { force: true });
-    this.#write('../fault', fault);
-    this.#write('../skip', '0');
-    const env = { PATH: process.env.PATH, XDG_STATE_HOME: this.#root, SECONDS: String(elapsedSeconds) };
-    const child = spawn('bash', ['.ci/run', '--base', 'release', ...flags], { cwd: this.#clone, env });
+    this.write('../fault', fault);
+    this.write('../skip', '0');
+    const child = spawn('bash', ['.ci/run', ...args], {
+      cwd: this.#clone,
+      env: { PATH: process.env.PATH, SECONDS: String(elapsedSeconds) },
+    });
     const ended = Promise.all([once(child, 'exit'), text(child.stdout), text(child.stderr)]);
-    if (fault.endsWith(' hangs')) {
-      await until('the test hangs', () => fault === `${ran().at(-1)} hangs`);
+    if (fault.endsWith(' is interrupted')) {
+      await until('the test has started', () => fault === `${ran().at(-1)?.split(' ')[0]} is interrupted`);
       child.kill();
     }
     const [[code], ...output] = await ended;
     return { code, ran: ran(), output: output.join('') };
   }
 
-  #write(path: string, content: string): void {
+  write(path: string, content: string): void {
     mkdirSync(dirname(join(this.#clone, path)), { recursive: true });
     writeFileSync(join(this.#clone, path), content);
-  }
-
-  #git(...args: string[]): void {
-    execFileSync('git', args, { cwd: this.#clone });
   }
 }
 
@@ -122,103 +99,59 @@ async function checkRun(run: ReturnType<Project['run']>, expected: { code: numbe
 }
 
 describe('.ci/run', { skip: needs('Bash') }, () => {
-  const late = { elapsedSeconds: 25 * 60 };
-
-  test('repeats a failure in a new clone until it passes, even without time left', async (context) => {
-    const project = new Project(context);
-    project.commit('cmd/feeds/a.ts');
-    await checkRun(project.run([], { fault: 'mirror fails' }), { code: 1, ran: ['quick', 'gate', 'mirror'] });
-    project.commit('cmd/chaos/a.ts');
-    project.moveTo('second');
-    await checkRun(project.run([], late), { code: 0, ran: ['mirror', 'quick', 'gate'] });
-    await checkRun(project.run([], late), { code: 0, ran: ['quick', 'gate'] });
-    project.commit('cmd/chaos/a.ts', { message: 'Fix it\n\nRetest: chaos/a' });
-    await checkRun(project.run([], late), { code: 0, ran: ['chaos', 'quick', 'gate'] });
-    project.moveTo('first');
-    await checkRun(project.run(['--failed'], { fault: 'mirror fails' }), { code: 1, ran: ['mirror'] });
+  test('runs the gate and the whole list however late it is, and prints the duration of each', async (context) => {
+    const output = await checkRun(new Project(context).run([], { elapsedSeconds: 3600 }), { code: 0, ran: ALL });
+    for (const name of ['make test', TESTS.gate, TESTS.listed, TESTS.chaos])
+      assert.match(output, new RegExp(`^ +[\\d.]+ s .* CPU  ${name}`, 'm'));
   });
 
-  test('prints what it deferred, and runs that with --continue', async (context) => {
+  test('runs only the files of a nightly job, at full size', async (context) => {
     const project = new Project(context);
-    project.commit('cmd/feeds/a.ts');
-    const output = await checkRun(project.run([], late), { code: 0, ran: ['quick', 'gate'] });
-    assert.match(output, /^Deferred 1 of 3 checks.*--continue.*\n {2}processes\/mirror: a$/m);
-    assert.doesNotMatch(await checkRun(project.run(['--continue'], late), { code: 0, ran: ['mirror'] }), /Deferred/);
+    await checkRun(project.run(['feeds']), { code: 0, ran: ['nightly full'] });
+    await checkRun(project.run(['recovery']), { code: 0, ran: ['listed full'] });
   });
 
-  test('lets a started check finish after the time limit, and defers only the others', async (context) => {
-    const project = new Project(context);
-    for (const path of ['cmd/chaos/a.ts', 'cmd/feeds/a.ts']) project.commit(path);
-    const output = await checkRun(project.run([], { ...EARLY, fault: 'mirror is slow' }), { code: 0, ran: ['quick', 'gate', 'mirror'] });
-    assert.match(output, /^Deferred 1 of 4 checks.*\n {2}chaos: a$/m);
-    assert.match(output, /^Slower than expected.*\n {2}processes\/mirror\/a: 18 min/m);
-  });
-
-  test('fails a deferrable check that hangs beyond the time limit', async (context) => {
-    const project = new Project(context);
-    project.commit('cmd/feeds/a.ts');
-    const output = await checkRun(project.run([], { ...EARLY, fault: 'mirror never ends' }), { code: 1, ran: ['quick', 'gate', 'mirror'] });
-    assert.match(output, /Retest: processes\/mirror\/a\n.*the process: timed out after 1200 s/s);
-  });
-
-  test('fails a make target that hangs', async (context) => {
-    const project = new Project(context);
-    project.commit('Makefile', { message: `.PHONY: build test\ntest:\n\t@echo ${HUNG_MS} >../skip; sleep 120\n` });
-    assert.match(await checkRun(project.run([]), { code: 1, ran: ['gate'] }), /make test: timed out after 1800 s/);
-  });
-
-  test('does not start a check that is expected to end too late, but still starts a shorter one', async (context) => {
-    const project = new Project(context);
-    for (const path of ['cmd/feeds/a.ts', 'cmd/chaos/a.ts']) project.commit(path);
-    const output = await checkRun(project.run([], { elapsedSeconds: 17 * 60 + 10 }), { code: 0, ran: ['quick', 'gate', 'mirror'] });
-    assert.match(output, /^Deferred 1 of 4 checks.*\n {2}chaos: a$/m);
-  });
-
-  test('refuses a misspelled Retest until a later commit withdraws it, and accepts one whose test was deleted', async (context) => {
-    const project = new Project(context);
-    project.commit('a.md', { message: 'Fix it\n\nRetest: chaos/b\nRetset: processes/mirror/a' });
-    project.commit('b.md');
-    const output = await checkRun(project.run([], late), { code: 2, ran: [] });
-    assert.match(output, /"Retest: chaos\/b": no check .* Did you mean "chaos\/a"\?\n.*"Retset: .*": write "Retest: NAME"/);
-    project.commit('c.md', {
-      message: ['Correct it', '', 'Retest: chaos/a', ...(output.match(/^ *Retest-Ignore: .*/gm) ?? [])].join('\n'),
+  for (const [fault, report] of [
+    ['fails', /listed: planted/],
+    ['hangs', /the process: timed out after 1200 s/],
+    ['skips', /unexpected skip: needs a program/],
+  ] as const) {
+    test(`fails if a test ${fault}, and still runs the others`, async (context) => {
+      assert.match(await checkRun(new Project(context).run([], { fault: `listed ${fault}` }), { code: 1, ran: ALL }), report);
     });
-    await checkRun(project.run([], late), { code: 0, ran: ['chaos', 'quick', 'gate'] });
-    project.remove('test/chaos/a.test.ts');
-    await checkRun(project.run([], late), { code: 0, ran: ['quick', 'gate'] });
+  }
+
+  test('fails if make fails or hangs, and still runs the files', async (context) => {
+    const project = new Project(context);
+    project.setMakeTest('test -z "$(STRICT)"');
+    assert.match(await checkRun(project.run([]), { code: 1, ran: ALL }), /make test: exited with code 2/);
+    project.setMakeTest(`echo ${HUNG_MS} >../skip; sleep 120`);
+    assert.match(await checkRun(project.run([]), { code: 1, ran: ALL }), /make test: timed out after 1800 s/);
   });
 
-  test('with --all continues after an interruption, and repeats only its failures', async (context) => {
-    const project = new Project(context);
-    await checkRun(project.run(['--all'], { fault: 'mirror hangs' }), { code: 143, ran: ['quick', 'gate', 'mirror'] });
-    assert.match(await checkRun(project.run(['--all', '--failed']), { code: 1, ran: [] }), /The run is incomplete/);
-    await checkRun(project.run(['--all', '--continue'], { fault: 'mirror fails' }), { code: 1, ran: ['mirror', 'chaos'] });
-    project.commit('cmd/feeds/a.ts');
-    const output = await checkRun(project.run(['--all', '--failed']), { code: 0, ran: ['mirror'] });
-    assert.match(output, /passed before the sources changed, and were not repeated: 5$/m);
-    await checkRun(project.run(['--all', '--continue']), { code: 0, ran: ['quick', 'gate'] });
+  test('does not pass if it is interrupted', async (context) => {
+    await checkRun(new Project(context).run([], { fault: 'listed is interrupted' }), { code: 143, ran: ALL.slice(0, -1) });
   });
 
-  test('keeps the failure that a make target printed before it was stopped', async (context) => {
+  test('installs the programs that the files of its job name, and fails if it cannot', async (context) => {
     const project = new Project(context);
-    for (const verdict of ['ok', 'FAIL']) {
-      // The padding exceeds the buffer of the pipe, so CI has read the verdict when the target hangs.
-      const recipe = `echo '[1/2] ${verdict} a'; printf '%1000000s\\n' ''; echo quick >>../ran; sleep 120`;
-      project.commit('Makefile', { message: `.PHONY: build test\ntest:\n\t@${recipe}\n` });
-      const output = await checkRun(project.run([], { fault: 'quick hangs' }), { code: 143, ran: ['quick'] });
-      assert.equal(output.includes('Retest: make test'), verdict === 'FAIL');
-    }
+    project.write(`test/${TESTS.listed}.test.ts`, "import { skip } from './helper.ts';");
+    project.write('test/processes/storage/helper.ts', "export const skip = needs('strace');");
+    project.write(`test/${TESTS.nightly}.test.ts`, "needs('PostgreSQL');");
+    assert.match(await checkRun(project.run([]), { code: 0, ran: ALL }), /^installs a newer Node.js;installs strace;==/m);
+    project.write('.ci/setup.sh', 'exit 1');
+    await checkRun(project.run([]), { code: 1, ran: [] });
   });
 
   test('refuses a test file that belongs to no suite', async (context) => {
     const project = new Project(context);
-    project.commit('test/other/a.test.ts');
+    project.write('test/other/a.test.ts', '');
     assert.match(await checkRun(project.run([]), { code: 1, ran: [] }), /test\/other\/a\.test\.ts belongs to no suite/);
   });
 
-  test('refuses an unknown option or base', async (context) => {
+  test('refuses an option, or an unknown job', async (context) => {
     const project = new Project(context);
-    assert.match(await checkRun(project.run(['--al']), { code: 2, ran: [] }), /^Unknown option --al\./);
-    assert.match(await checkRun(project.run(['--base', 'none']), { code: 2, ran: [] }), /no commit none/);
+    assert.match(await checkRun(project.run(['--all']), { code: 2, ran: [] }), /^Usage: /);
+    assert.match(await checkRun(project.run(['feed']), { code: 2, ran: [] }), /^There is no job feed\. .* feeds,/);
   });
 });

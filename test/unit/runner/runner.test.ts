@@ -137,11 +137,13 @@ describe('the test runner', { concurrency: true }, () => {
       local.text,
       /Skipped:\n {2}a.test.ts: needs x \(1 test\)\n\nFinished in 1 min 1 s, with \d+ s of CPU time\n1 passed, 0 failed, 1 skipped$/,
     );
-    assert.equal(summarize(outcomes, 0, [{ source: 'a.test.ts', reason: 'needs x' }]).hasPassed, true);
-    const strict = summarize(outcomes, 0, [
-      { source: 'a.test.ts', reason: 'needs y' },
-      { source: 'b.test.ts', reason: 'needs x' },
-    ]);
+    assert.equal(summarize(outcomes, 0, { expectedSkips: [{ source: 'a.test.ts', reason: 'needs x' }] }).hasPassed, true);
+    const strict = summarize(outcomes, 0, {
+      expectedSkips: [
+        { source: 'a.test.ts', reason: 'needs y' },
+        { source: 'b.test.ts', reason: 'needs x' },
+      ],
+    });
     assert.equal(strict.hasPassed, false);
     assert.match(strict.text, /Failed:\n {2}a.test.ts: b: unexpected skip: needs x\n/);
   });
