@@ -2592,6 +2592,7 @@ export namespace ledgerline {
 					afterLeg: number;
 					limit: number;
 					newestFirst: boolean;
+					withData: boolean;
 					static encode(message: ledgerline.client.v1.ReadAccountsRequest.Statement.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 					static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.ReadAccountsRequest.Statement & ledgerline.client.v1.ReadAccountsRequest.Statement.$Shape;
 				}
@@ -2604,6 +2605,7 @@ export namespace ledgerline {
 						afterLeg?: number;
 						limit?: number;
 						newestFirst?: boolean;
+						withData?: boolean;
 						$unknowns?: Uint8Array[];
 					}
 					type $Shape = {
@@ -2614,6 +2616,7 @@ export namespace ledgerline {
 					  afterLeg?: number;
 					  limit?: number;
 					  newestFirst?: boolean;
+					  withData?: boolean;
 					  $unknowns?: Uint8Array[];
 					};
 				}
@@ -2650,6 +2653,7 @@ export namespace ledgerline {
 					after: ledgerline.client.v1.ReadAccountsRequest.Position;
 					limit: number;
 					newestFirst: boolean;
+					withData: boolean;
 					static encode(message: ledgerline.client.v1.ReadAccountsRequest.DatedStatement.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 					static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.ReadAccountsRequest.DatedStatement & ledgerline.client.v1.ReadAccountsRequest.DatedStatement.$Shape;
 				}
@@ -2662,6 +2666,7 @@ export namespace ledgerline {
 						after?: ledgerline.client.v1.ReadAccountsRequest.Position.$Properties;
 						limit?: number;
 						newestFirst?: boolean;
+						withData?: boolean;
 						$unknowns?: Uint8Array[];
 					}
 					type $Shape = ledgerline.client.v1.ReadAccountsRequest.DatedStatement.$Properties;
@@ -2948,6 +2953,7 @@ export namespace ledgerline {
 					reverses: ledgerline.client.v1.TransactionRef[];
 					partlyReverses: ledgerline.client.v1.TransactionRef[];
 					reinstates: ledgerline.client.v1.TransactionRef[];
+					data: (Uint8Array|null);
 					static encode(message: ledgerline.client.v1.ReadAccountsResponse.Line.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 					static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.ReadAccountsResponse.Line & ledgerline.client.v1.ReadAccountsResponse.Line.$Shape;
 				}
@@ -2968,6 +2974,7 @@ export namespace ledgerline {
 						reverses?: ledgerline.client.v1.TransactionRef.$Properties[];
 						partlyReverses?: ledgerline.client.v1.TransactionRef.$Properties[];
 						reinstates?: ledgerline.client.v1.TransactionRef.$Properties[];
+						data?: (Uint8Array|null);
 						$unknowns?: Uint8Array[];
 					}
 					type $Shape = {
@@ -2986,6 +2993,7 @@ export namespace ledgerline {
 					  reverses?: ledgerline.client.v1.TransactionRef.$Shape[];
 					  partlyReverses?: ledgerline.client.v1.TransactionRef.$Shape[];
 					  reinstates?: ledgerline.client.v1.TransactionRef.$Shape[];
+					  data?: Uint8Array|null;
 					  $unknowns?: Uint8Array[];
 					};
 				}

@@ -12669,6 +12669,7 @@ export const ledgerline = $root.ledgerline = (() => {
 					Statement.prototype.afterLeg = 0;
 					Statement.prototype.limit = 0;
 					Statement.prototype.newestFirst = false;
+					Statement.prototype.withData = false;
 					Statement.encode = function (message, writer, _depth) {
 						if (!writer)
 							writer = $Writer.create();
@@ -12690,6 +12691,8 @@ export const ledgerline = $root.ledgerline = (() => {
 							writer.uint32(48).uint32(message.limit);
 						if (message.newestFirst != null && $Object.hasOwnProperty.call(message, "newestFirst") && message.newestFirst !== false)
 							writer.uint32(56).bool(message.newestFirst);
+						if (message.withData != null && $Object.hasOwnProperty.call(message, "withData") && message.withData !== false)
+							writer.uint32(64).bool(message.withData);
 						if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
 							for (let i = 0; i < message.$unknowns.length; ++i)
 								writer.raw(message.$unknowns[i]);
@@ -12777,6 +12780,15 @@ export const ledgerline = $root.ledgerline = (() => {
 										message.newestFirst = value;
 									else
 										delete message.newestFirst;
+									continue;
+								}
+							case 8: {
+									if (wireType !== 0)
+										break;
+									if (value = reader.bool())
+										message.withData = value;
+									else
+										delete message.withData;
 									continue;
 								}
 							}
@@ -12909,6 +12921,7 @@ export const ledgerline = $root.ledgerline = (() => {
 					DatedStatement.prototype.after = null;
 					DatedStatement.prototype.limit = 0;
 					DatedStatement.prototype.newestFirst = false;
+					DatedStatement.prototype.withData = false;
 					// OneOf field names bound to virtual getters and setters
 					let $oneOfFields;
 					// Virtual OneOf for proto3 optional field
@@ -12942,6 +12955,8 @@ export const ledgerline = $root.ledgerline = (() => {
 							writer.uint32(48).uint32(message.limit);
 						if (message.newestFirst != null && $Object.hasOwnProperty.call(message, "newestFirst") && message.newestFirst !== false)
 							writer.uint32(56).bool(message.newestFirst);
+						if (message.withData != null && $Object.hasOwnProperty.call(message, "withData") && message.withData !== false)
+							writer.uint32(64).bool(message.withData);
 						if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
 							for (let i = 0; i < message.$unknowns.length; ++i)
 								writer.raw(message.$unknowns[i]);
@@ -13028,6 +13043,15 @@ export const ledgerline = $root.ledgerline = (() => {
 										message.newestFirst = value;
 									else
 										delete message.newestFirst;
+									continue;
+								}
+							case 8: {
+									if (wireType !== 0)
+										break;
+									if (value = reader.bool())
+										message.withData = value;
+									else
+										delete message.withData;
 									continue;
 								}
 							}
@@ -14345,11 +14369,17 @@ export const ledgerline = $root.ledgerline = (() => {
 					Line.prototype.reverses = $util.emptyArray;
 					Line.prototype.partlyReverses = $util.emptyArray;
 					Line.prototype.reinstates = $util.emptyArray;
+					Line.prototype.data = null;
 					// OneOf field names bound to virtual getters and setters
 					let $oneOfFields;
 					// Virtual OneOf for proto3 optional field
 					$Object.defineProperty(Line.prototype, "_effectiveAt", {
 						get: $util.oneOfGetter($oneOfFields = ["effectiveAt"]),
+						set: $util.oneOfSetter($oneOfFields)
+					});
+					// Virtual OneOf for proto3 optional field
+					$Object.defineProperty(Line.prototype, "_data", {
+						get: $util.oneOfGetter($oneOfFields = ["data"]),
 						set: $util.oneOfSetter($oneOfFields)
 					});
 					Line.encode = function (message, writer, _depth) {
@@ -14393,6 +14423,8 @@ export const ledgerline = $root.ledgerline = (() => {
 						if (message.reinstates != null && message.reinstates.length)
 							for (let i = 0; i < message.reinstates.length; ++i)
 								$root.ledgerline.client.v1.TransactionRef.encode(message.reinstates[i], writer.uint32(122).fork(), _depth + 1).ldelim();
+						if (message.data != null && $Object.hasOwnProperty.call(message, "data"))
+							writer.uint32(130).bytes(message.data);
 						if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
 							for (let i = 0; i < message.$unknowns.length; ++i)
 								writer.raw(message.$unknowns[i]);
@@ -14546,6 +14578,13 @@ export const ledgerline = $root.ledgerline = (() => {
 									if (!(message.reinstates && message.reinstates.length))
 										message.reinstates = [];
 									message.reinstates.push($root.ledgerline.client.v1.TransactionRef.decode(reader, reader.size(), $undefined, _depth + 1));
+									continue;
+								}
+							case 16: {
+									if (wireType !== 2)
+										break;
+									message.data = reader.bytes();
+									message._data = "data";
 									continue;
 								}
 							}

@@ -1029,6 +1029,12 @@ type StatementLine struct {
 
 	// The refunds that it undid. Absent if there are none.
 	Reinstates []TransactionRef `json:"reinstates"`
+
+	// The data of the transaction, if it was requested and Key is not hidden.
+	Data string `json:"data"`
+
+	// Replaces Data for bytes that are not UTF-8.
+	DataBytes []byte `json:"dataBase64"`
 }
 
 // AssetTotals is the API's AssetTotals object. The sums of one asset.

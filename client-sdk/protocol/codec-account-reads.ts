@@ -113,6 +113,7 @@ const query = oneof(
       after: afterLine,
       limit: nonDefault(uint32),
       newestFirst: bool,
+      withData: flag,
     }),
     datedBalances: message({ ids: repeated(byteString), asOf: optional(bound), effectiveBefore: time }),
     datedStatement: message({
@@ -123,6 +124,7 @@ const query = oneof(
       after: optional(message({ effectiveAt: time, offset: uint64, leg: uint32 })),
       limit: nonDefault(uint32),
       newestFirst: bool,
+      withData: flag,
     }),
     transaction: message({ key, ownOnly: flag }),
     transactions: message({
@@ -142,6 +144,11 @@ const query = oneof(
   'the query is missing',
 );
 export type WireAccountQuery = ValueOf<typeof query>;
+
+/** Whether the query needs `PROTOCOL_STATEMENT_DATA`. */
+export function asksForData(query: WireAccountQuery): boolean {
+  return 'withData' in query && query.withData === true;
+}
 
 export const readAccountsRequestCodec = codec(v1, 'ReadAccountsRequest', request({ partition: uint32, timeoutMs: uint32, query }));
 export const encodeReadAccountsRequest = readAccountsRequestCodec.encode;
@@ -177,6 +184,7 @@ const lineFields = message({
   reverses,
   partlyReverses: reverses,
   reinstates: reverses,
+  data: optionalKey(optional(bytes)),
 });
 const line = unrolled(lineFields, {
   encode: (value) => ({
@@ -195,6 +203,7 @@ const line = unrolled(lineFields, {
     reverses: reverses.encode(value.reverses, 'reverses'),
     partlyReverses: reverses.encode(value.partlyReverses, 'partly_reverses'),
     reinstates: reverses.encode(value.reinstates, 'reinstates'),
+    data: value.data,
   }),
   decode: (wire) => ({
     offset: uint64.decode(wire.offset, 'offset'),
@@ -212,6 +221,7 @@ const line = unrolled(lineFields, {
     reverses: reverses.decode(wire.reverses, 'reverses'),
     partlyReverses: reverses.decode(wire.partlyReverses, 'partly_reverses'),
     reinstates: reverses.decode(wire.reinstates, 'reinstates'),
+    data: (wire.data ?? undefined) as Uint8Array | undefined,
   }),
 });
 export type WireStatementLine = ValueOf<typeof line>;

@@ -2,13 +2,15 @@
 
 /** The range of protocol versions that this code supports, inclusive. */
 export const PROTOCOL_MIN = 1;
-export const PROTOCOL_MAX = 3;
+export const PROTOCOL_MAX = 4;
 /** The first version whose nodes enforce the role scoped for a proxy. Its messages are those of version 1. */
 export const PROTOCOL_SCOPED = 2;
 /** The first version with scoped tails, and with a tail's `assets`, `callers`, `accountPrefixes` and `declined`. */
 export const PROTOCOL_FOLLOW = 3;
 /** The first version whose nodes accept larger submit messages. */
 const PROTOCOL_LARGE_SUBMITS = 3;
+/** The first version whose statements have `withData`. */
+export const PROTOCOL_STATEMENT_DATA = 4;
 
 /** The most transactions in one submit message, by the highest version of the node. Splitting it blocks the node. */
 export function messageTransactionsMax(protocol: number): number {

@@ -44,9 +44,10 @@ export interface StatementQuery {
   /** The maximum number of lines in this page and all later ones together. */
   readonly limit: number | undefined;
   readonly newestFirst: boolean;
+  readonly withData?: boolean | undefined;
 }
 
-export interface DatedStatementQuery extends Pick<StatementQuery, 'account' | 'limit' | 'newestFirst'> {
+export interface DatedStatementQuery extends Pick<StatementQuery, 'account' | 'limit' | 'newestFirst' | 'withData'> {
   readonly kind: 'datedStatement';
   readonly since: number | undefined;
   readonly until: number | undefined;
@@ -122,6 +123,8 @@ export interface StatementLine extends LinePosition, TransactionLabel {
   readonly counterparty: ByteString;
   readonly amount: bigint;
   readonly balance: bigint;
+  /** Set if the query has `withData`, and `key` is not hidden. */
+  readonly data?: Uint8Array | undefined;
 }
 
 export interface PastBalance {

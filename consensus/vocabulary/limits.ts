@@ -525,6 +525,8 @@ export const ACCOUNT_SCAN_IDLE_MS = 5_000;
 export const STATEMENT_PAGE_LINES_MAX = 1_000;
 /** Such a page also ends once its transactions, or the tags and reversals of its lines, reach this size. */
 export const ACCOUNT_PAGE_BYTES_MAX = 512 * KiB;
+/** A page of a statement ends after the line that reaches this much data, which bounds its memory and its message. */
+export const STATEMENT_PAGE_DATA_BYTES = 1 * MiB;
 /**
  * Milliseconds after which a statement page or a list of past balances ends early, well within the client's timeout.
  */

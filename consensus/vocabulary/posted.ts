@@ -98,6 +98,19 @@ export function fieldReaderOf(transaction: Uint8Array): FieldReader {
   return new ByteReader(transaction, 1).field();
 }
 
+/** A copy of the `data` of a transaction, so that it does not keep the entry in memory. */
+export function dataOf(posted: Posted): Uint8Array {
+  for (const fields = posted.fieldReader(); !fields.isAtEnd; ) {
+    const tag = fields.varint();
+    if (tag === bytesTag(7)) {
+      const end = fields.fieldEnd();
+      return new Uint8Array(fields.bytes.subarray(fields.at, end));
+    }
+    fields.skip(tag);
+  }
+  return new Uint8Array(0);
+}
+
 /** The balance of one of the accounts of an outcome, after its transaction. */
 export function balanceIn({ accounts }: Outcome, account: ByteString): bigint {
   return defined(accounts.find(({ id }) => id === account)?.balance, 'the balance of an account of a transaction');

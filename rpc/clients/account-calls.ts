@@ -62,6 +62,8 @@ export async function readAccounts(
 ): Promise<Buffer> {
   const { hello, partition, timeoutMs, query } = client.decodeReadAccountsRequest(request);
   const serverHello = negotiateProtocol(node, hello);
+  if (client.asksForData(query) && serverHello.protocol < client.PROTOCOL_STATEMENT_DATA)
+    throw new CallFailure('VERSION_SKEW', `with_data needs protocol version ${client.PROTOCOL_STATEMENT_DATA}: send it in the hello`);
   const { scope } = rights;
   const refusal = query.kind === 'grants' ? rights.refusal('listing the grants', ADMIN) : undefined;
   if (refusal !== undefined) return client.encodeReadAccountsResponse({ hello: serverHello, answer: rights.audited(refusal) });

@@ -3,6 +3,7 @@
 
 import type { AccountStatementLine, TransactionRef } from '@ledgerline/client';
 import { decimalText } from './amounts.ts';
+import { maybeText } from './bytes-text.ts';
 import { type TimeZone, timeText } from './time-zone.ts';
 import { keyText } from './transaction-json.ts';
 
@@ -25,7 +26,18 @@ export interface Column<Row> {
 
 export type StatementColumn = Column<AccountStatementLine>;
 
-export function statementColumns(asset: string, timeZone?: TimeZone): readonly StatementColumn[] {
+export interface StatementLayout {
+  readonly asset: string;
+  readonly timeZone?: TimeZone | undefined;
+  readonly withData?: boolean | undefined;
+}
+
+const DATA_COLUMN: StatementColumn = {
+  name: 'data',
+  cell: ({ data }) => (data === undefined ? '' : (maybeText(data) ?? `base64 ${Buffer.from(data).toString('base64')}`)),
+};
+
+export function statementColumns({ asset, timeZone, withData }: StatementLayout): readonly StatementColumn[] {
   return [
     { name: 'offset', isNumber: true, cell: ({ offset }) => String(offset) },
     { name: 'timestamp', cell: ({ timestamp }) => timeText(timestamp, timeZone) },
@@ -41,6 +53,7 @@ export function statementColumns(asset: string, timeZone?: TimeZone): readonly S
     ...(['reverses', 'partlyReverses', 'reinstates'] as const).map(
       (name): StatementColumn => ({ name, cell: (line) => (line[name] ?? []).map(referenceText).join(', ') }),
     ),
+    ...(withData ? [DATA_COLUMN] : []),
   ];
 }
 
@@ -63,8 +76,8 @@ export async function* csvLines<Row>(
   if (header !== '') yield header;
 }
 
-export function statementCsv(lines: AsyncIterable<AccountStatementLine>, asset: string, timeZone?: TimeZone): AsyncGenerator<string> {
-  return csvLines(lines, statementColumns(asset, timeZone));
+export function statementCsv(lines: AsyncIterable<AccountStatementLine>, layout: StatementLayout): AsyncGenerator<string> {
+  return csvLines(lines, statementColumns(layout));
 }
 
 /** Escapes untrusted text as a CSV cell. Inserts an apostrophe before anything that could start a formula. */

@@ -68,7 +68,8 @@ export function accountTransactionFields({ data, reversedBy, ...fields }: Accoun
 
 /** For `jsonText`. */
 export function statementLineFields(line: AccountStatementLine): object {
-  return { ...withKeyJson(line), ...linkFields(line) };
+  const fields = { ...withKeyJson(line), ...linkFields(line) };
+  return line.data === undefined ? fields : { ...fields, data: undefined, ...bytesMember('data', line.data) };
 }
 
 function linkFields({ reverses, partlyReverses, reinstates }: Pick<VisibleTransaction, 'reverses' | 'partlyReverses' | 'reinstates'>) {

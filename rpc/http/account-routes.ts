@@ -129,21 +129,23 @@ export const ACCOUNT_ROUTES: readonly Route[] = [
       partition,
       by: z.enum(['effectiveAt']).optional().describe('Orders by value date, which `since` and `until` then refer to. Default: log order.'),
       timeZone: timeZoneParameter.optional().describe('The time zone of the times in a file, such as `Europe/Berlin`. Default: UTC.'),
+      withData: booleanParameter('Adds the `data` of the transaction to each line, or as a column of a file. Default: false.').optional(),
     }),
     responses: { ...json(schemas.StatementPage), 'text/csv': z.string(), [XLSX_TYPE]: z.string().meta({ format: 'binary' }) },
     handle: async (ledger, { params, query, options, request, stream }) => {
       const id = segmentOr(params.id, [query.id]);
       const accounts = ledger.accounts({ partition: query.partition });
-      const { by, since, until, newestFirst, format = 'json' } = query;
+      const { by, since, until, newestFirst, withData, format = 'json' } = query;
       const [, after = query.cursor, pinned] = DATED_POSITION.exec(positionInCluster(query.cursor, ledger.cluster) ?? '') ?? [];
       // A backdated posting changes the running balances, so all pages are read at the offset of the first.
       const offset = by && Number(pinned ?? (await existingAccount(accounts, id, options)).offset);
-      const range = { ...options, by, since, until, newestFirst, after, [STATEMENT_OFFSET]: offset };
+      const range = { ...options, by, since, until, newestFirst, withData, after, [STATEMENT_OFFSET]: offset };
       if (format !== 'json') {
         return stream(async (out) => {
           const call = { ...range, signal: out.signal };
           const account = await existingAccount(accounts, id, call);
-          const file = { account, format, timeZone: query.timeZone, httpVersion: request.raw.httpVersion, isRepeatable: by === undefined };
+          const layout = { asset: account.asset, timeZone: query.timeZone, withData };
+          const file = { account, format, layout, httpVersion: request.raw.httpVersion, isRepeatable: by === undefined };
           await sendStatement(out, { ...file, read: (end) => accounts.statement(id, { ...call, ...end }) });
         });
       }

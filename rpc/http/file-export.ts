@@ -3,9 +3,8 @@
 import type { Account, AccountMovement, AccountStatementLine } from '@ledgerline/client';
 import { MOVEMENT_COLUMNS } from '../formats/movement-columns.ts';
 import { daysOf, type MovementReport, movementXlsx } from '../formats/movement-xlsx.ts';
-import { csvLines, statementCsv } from '../formats/statement-csv.ts';
+import { csvLines, type StatementLayout, statementCsv } from '../formats/statement-csv.ts';
 import { statementXlsx } from '../formats/statement-xlsx.ts';
-import type { TimeZone } from '../formats/time-zone.ts';
 import { XLSX_TYPE } from '../formats/workbook.ts';
 import type { ResponseStream } from './response-stream.ts';
 
@@ -23,7 +22,7 @@ type Lines = AsyncIterable<AccountStatementLine>;
 export interface StatementExport {
   readonly account: Account;
   readonly format: keyof typeof FORMATS;
-  readonly timeZone: TimeZone | undefined;
+  readonly layout: StatementLayout;
   readonly httpVersion: string;
   /** False if `until` cannot exclude later postings, as in a statement by value date. */
   readonly isRepeatable: boolean;
@@ -36,7 +35,7 @@ export async function sendStatement(stream: ResponseStream, file: StatementExpor
   const { type, encode } = FORMATS[format];
   const { framing, lines } = file.httpVersion === '1.0' ? await measure(file) : { framing: {}, lines: file.read() };
   const name = `statement-${account.id.replace(/[^\w.-]+/g, '_').slice(0, 100)}.${format}`;
-  await sendFile(stream, encode(lines, account.asset, file.timeZone), { type, name, framing });
+  await sendFile(stream, encode(lines, file.layout), { type, name, framing });
 }
 
 /** The report is too costly to measure first, so HTTP/1.0 gets chunks. */
@@ -72,9 +71,8 @@ async function sendFile(
  * too long or is impossible, it selects chunks, which HTTP/1.0 does not define but proxies accept.
  */
 async function measure({
-  account,
   format,
-  timeZone,
+  layout,
   isRepeatable,
   read,
 }: StatementExport): Promise<{ framing: Record<string, string>; lines: Lines }> {
@@ -88,7 +86,7 @@ async function measure({
     }
   }
   let bytes = 0;
-  for await (const part of FORMATS[format].encode(observed(), account.asset, timeZone)) {
+  for await (const part of FORMATS[format].encode(observed(), layout)) {
     if (performance.now() > deadline) return { framing: CHUNKED, lines: read() };
     bytes += Buffer.byteLength(part);
   }

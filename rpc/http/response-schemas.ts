@@ -191,6 +191,8 @@ const StatementLine = z
     tags,
     reverses,
     ...refundLinks,
+    data: bytes.describe('The data of the transaction, if it was requested and `key` is not hidden.'),
+    dataBase64: base64.describe('Replaces `data` for bytes that are not UTF-8.'),
   })
   .meta({ id: 'StatementLine', description: 'One posted leg of an account.' });
 

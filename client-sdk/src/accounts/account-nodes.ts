@@ -12,6 +12,8 @@ import { fittestNodes, isCurrent, NodeChoice } from '../cluster/node-choice.ts';
 
 /** The response that is assumed for a node whose release does not support the read. */
 export const EARLIER_RELEASE: WireRefusal = { kind: 'refused', code: 'NOT_FINALIZED', outcome: 'none' };
+/** Likewise for a statement with data. It is recognized by identity, and reported as VERSION_SKEW. */
+export const NO_STATEMENT_DATA: WireRefusal = { kind: 'refused', code: 'NOT_FINALIZED', outcome: 'none' };
 
 type ReadKind = (WireAccountQuery | WireAccountScan)['kind'];
 
@@ -24,6 +26,8 @@ interface Read {
 
 const FORMAT_3_KINDS: readonly ReadKind[] = ['datedBalances', 'datedStatement', 'transaction', 'transactions', 'hold', 'past', 'grants'];
 const NOT_FINALIZED = 'are not enabled on this cluster: upgrade every node, then run `ledgerline upgrade finalize`';
+const NO_DATA = 'a statement with data needs a node of version 0.9.0 or later';
+const NO_DATA_HINT = 'upgrade the nodes, or read the statement without data';
 const COMPACTED_HINT =
   'the retained log begins at `offset`: pass a later `since` or `asOf`, or restore a backup to read the earlier history';
 
@@ -50,8 +54,8 @@ export class AccountNodes {
   }
 
   /**
-   * Returns `undefined` while no node is reachable. Rejects with COMPACTED or NOT_FINALIZED once every node has been
-   * tried.
+   * Returns `undefined` while no node is reachable. Rejects with COMPACTED, NOT_FINALIZED or VERSION_SKEW once every
+   * node has been tried.
    */
   async next(): Promise<NodeConnection | undefined> {
     const first = this.#attempts === 0 && this.#read.kind === 'past' ? await this.#follower() : this.#first;
@@ -97,7 +101,8 @@ export class AccountNodes {
     });
   }
 
-  async #nextOther({ code, detail, offset }: WireRefusal): Promise<NodeConnection> {
+  async #nextOther(refusal: WireRefusal): Promise<NodeConnection> {
+    const { code, detail, offset } = refusal;
     if (this.#others === undefined) {
       await this.#cluster.describeAll();
       this.#others = this.#cluster.nodes().filter((node) => !node.isFailing && node !== this.latest);
@@ -109,6 +114,7 @@ export class AccountNodes {
       return other;
     }
     const attempts = this.#attempts;
+    if (refusal === NO_STATEMENT_DATA) throw new LedgerlineError('VERSION_SKEW', NO_DATA, { attempts, hint: NO_DATA_HINT });
     const features = FORMAT_3_KINDS.includes(this.#read.kind)
       ? 'grants, hold reads, transaction reads, value dates and past reports'
       : 'accounts';

@@ -4,13 +4,14 @@
 import { decodeDigestAtResponse, encodeDigestAtRequest } from '../../protocol/codec.ts';
 import type { WireAccountAnswer, WireAccountQuery, WireAccountScan, WireScanPart } from '../../protocol/codec-account-reads.ts';
 import {
+  asksForData,
   decodeReadAccountsResponse,
   decodeScanAccountsMessage,
   encodeReadAccountsRequest,
   encodeScanAccountsRequest,
 } from '../../protocol/codec-account-reads.ts';
 import type { WireRefusal } from '../../protocol/codec-parts.ts';
-import { STATE_WAIT_MS_MAX } from '../../protocol/hello.ts';
+import { PROTOCOL_STATEMENT_DATA, STATE_WAIT_MS_MAX } from '../../protocol/hello.ts';
 import type { CallOptions } from '../api/api.ts';
 import type { AccountPrefixOptions } from '../api/api-account-reads.ts';
 import { LedgerlineError, unexpectedAnswer } from '../api/errors.ts';
@@ -22,7 +23,7 @@ import { isOfCluster, type ParsedCursor } from '../input/cursor.ts';
 import { checkDigest, checkFork } from '../read/history-mark.ts';
 import { type ResumableRead, readAll } from '../read/resumable-read.ts';
 import { refusalError } from '../submit/refusal-errors.ts';
-import { AccountNodes, EARLIER_RELEASE } from './account-nodes.ts';
+import { AccountNodes, EARLIER_RELEASE, NO_STATEMENT_DATA } from './account-nodes.ts';
 
 /** How long a node may first wait to catch up with the leader. Shorter than the timeout of an attempt. */
 const WAIT_MS = 800;
@@ -69,13 +70,16 @@ export async function queryInScope<Kind extends WireAccountAnswer['kind']>(
 ): Promise<Answered<Kind>> {
   const { partition } = scope;
   const { query, kind } = what;
+  const withData = asksForData(query);
+  const hello = () => (withData ? { ...cluster.hello(), protocolMin: PROTOCOL_STATEMENT_DATA } : cluster.hello());
   const call = {
     method: 'readAccounts',
-    request: (factor: number) => encodeReadAccountsRequest({ hello: cluster.hello(), partition, timeoutMs: factor * WAIT_MS, query }),
+    request: (factor: number) => encodeReadAccountsRequest({ hello: hello(), partition, timeoutMs: factor * WAIT_MS, query }),
     decode: decodeReadAccountsResponse,
     writes: false,
     isForAnyNode: true,
     busy: BUSY,
+    versionSkew: withData ? NO_STATEMENT_DATA : undefined,
     unimplemented: EARLIER_RELEASE,
     ...(query.kind === 'get' ? {} : { attemptMs: HISTORY_ATTEMPT_MS }),
   } as const;

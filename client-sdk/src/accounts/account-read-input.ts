@@ -150,7 +150,8 @@ export function checkPeriod(options: AccountMovementsOptions): { readonly openin
 export function checkStatement(id: unknown, options: AccountStatementOptions, partition: number): StatementQuery {
   const { by, since, until, after } = options;
   const newestFirst = checkSwitch(options.newestFirst, 'newestFirst');
-  const shared = { account: checkAccountId(id), limit: checkLimit(options.limit), newestFirst };
+  const withData = checkSwitch(options.withData, 'withData') || undefined;
+  const shared = { account: checkAccountId(id), limit: checkLimit(options.limit), newestFirst, withData };
   if (by === undefined) {
     const position = after === undefined ? undefined : positionAfter(parseCursor(after, partition), newestFirst);
     return { kind: 'statement', ...shared, since: checkBound(since, 'since'), until: checkBound(until, 'until'), after: position };

@@ -81,6 +81,7 @@ export function lineOf(line: WireStatementLine, cursor: string, { partition, cur
   result.counterparty = textOfBytes(line.counterparty);
   result.amount = line.amount;
   result.balance = line.balance;
+  if (line.data !== undefined) result.data = Buffer.from(line.data);
   return withJson(result);
 }
 

@@ -129,6 +129,11 @@ export interface AccountStatementLine extends Pick<AccountAnnotations, 'effectiv
   readonly amount: bigint;
   /** The balance of the account right after the leg, in the order of the statement. */
   readonly balance: bigint;
+  /**
+   * With `withData`: the data of the transaction, or the bytes of its payload. Empty if there is none, and absent if
+   * `key` is. A capture does not inherit the data of its hold.
+   */
+  readonly data?: Uint8Array;
 }
 
 /** A transaction, a decline or a void, with everything that the log records about its effect on accounts. */
@@ -338,6 +343,8 @@ export interface AccountStatementOptions extends CallOptions {
   readonly limit?: number | undefined;
   /** Yields the lines in reverse order. Default: false. */
   readonly newestFirst?: boolean | undefined;
+  /** Adds `data` to each line. Rejects with VERSION_SKEW if no node supports it. Default: false. */
+  readonly withData?: boolean | undefined;
 }
 
 /** The options of `accounts.transactions()`. */

@@ -13,7 +13,7 @@ type Hidden = 'key' | 'id' | 'header' | 'seen' | 'locks' | 'data' | 'deltas' | '
  *
  * - A foreign transaction has no `key`, `data`, `caller`, `via` or `reversible`, and a link to it has only its offset.
  *   Foreign declines are not shown.
- * - A foreign hold has no `id`, and a foreign statement line has no `key`.
+ * - A foreign hold has no `id`, and a foreign statement line has no `key` or `data`.
  * - If no tag is visible, a tail omits `tags`, and a handler receives an empty object.
  * - If a foreign hold ends between two pages of `holds`, another hold may be listed twice.
  * - Chain digests are hidden, because they could confirm a guessed balance. If a caller with another role passes a

@@ -55,6 +55,8 @@ export interface LeaderCall<T> {
   readonly busyHint?: string | undefined;
   /** The response to assume if the node's release does not implement this call. Default: the attempt fails. */
   readonly unimplemented?: WireRefusal;
+  /** The response to assume if the node lacks the protocol version of this call. The node stays usable for others. */
+  readonly versionSkew?: WireRefusal | undefined;
   /** For a call that writes: whether this response confirms that the attempt wrote nothing. */
   readonly wroteNothing?: (answer: T) => boolean;
 }
@@ -133,6 +135,7 @@ async function attempt<T extends Tagged>(cluster: Cluster, options: Attempt<T>):
     return isFinal(cluster, answer, { partition: scope.partition, node }) ? answer : undefined;
   } catch (cause) {
     if (call.unimplemented !== undefined && isUnimplemented(cause)) return call.unimplemented;
+    if (call.versionSkew !== undefined && cause instanceof TransportError && cause.code === 'VERSION_SKEW') return call.versionSkew;
     const isWrongCluster = cause instanceof TransportError && cause.code === 'WRONG_CLUSTER';
     const isInvalid = cause instanceof TransportError && cause.isInvalid;
     if (isForbidden(cause) || isWrongCluster || isInvalid) scope.isInDoubt = wasInDoubt;

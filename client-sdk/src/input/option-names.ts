@@ -107,6 +107,7 @@ export const OPTION_NAMES = {
     'since',
     'until',
     'newestFirst',
+    'withData',
   ),
   'accounts.getHold': partitionCall,
   'accounts.transaction': partitionCall,

@@ -132,6 +132,7 @@ export const STATEMENT = command('statement [account]', 'Print the posted legs o
   id: text(POSITIONAL_ALIAS),
   ...RANGE,
   by: text('effective-at orders by value date, to which --since and --until then refer (default: log order)'),
+  'with-data': toggle('Add the data of each transaction, such as its description'),
   ...CONNECTION,
   output: { ...SHARED.output, describe: 'Output format: table, json, ndjson, csv or xlsx (default table)' },
 });

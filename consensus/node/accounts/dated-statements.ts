@@ -3,7 +3,7 @@
 import type { AccountBook } from '../../accounts/account-book.ts';
 import { chainHeadOf, datePrefix, EARLIEST, LATEST, linkPrefix, orderedId } from '../../accounts/ordered-records.ts';
 import type { DatedStatementQuery, StatementLine } from '../../ports/account-reads.ts';
-import { STATEMENT_PAGE_LINES_MAX } from '../../vocabulary/limits.ts';
+import { STATEMENT_PAGE_DATA_BYTES, STATEMENT_PAGE_LINES_MAX } from '../../vocabulary/limits.ts';
 import { cutAt, type DatedBalances, type DatePosition } from './dated-balance.ts';
 import type { LegChain } from './leg-chain.ts';
 import { type AppliedLog, firstOffsetAt } from './offset-at-time.ts';
@@ -95,12 +95,13 @@ async function mergePage(
   const linesMax = Math.min(query.limit ?? STATEMENT_PAGE_LINES_MAX, STATEMENT_PAGE_LINES_MAX);
   const lines: StatementLine[] = [];
   const sign = newestFirst ? -1 : 1;
-  const wanted = (): number => linesMax - lines.length;
+  let dataBytes = 0;
+  const wanted = (): number => (dataBytes >= STATEMENT_PAGE_DATA_BYTES ? 0 : linesMax - lines.length);
   const datedLines = new Peekable(datedLinesFrom(source, position, query, wanted));
   const undatedLines = new Peekable(undatedLinesFrom(source, start.undatedEdge, query, wanted));
   let { balance, undatedEdge, undatedTime } = start;
   let last = start;
-  for (let offset = 0; lines.length < linesMax && (lines.length === 0 || !source.isTimeUp()); ) {
+  for (let offset = 0; wanted() > 0 && (lines.length === 0 || !source.isTimeUp()); ) {
     const dated = await datedLines.peek();
     // The log is not searched for the next undated line while it is known to come later.
     const isDatedFirst = dated !== undefined && undatedTime !== undefined && sign * (dateOf(dated) - undatedTime) < 0;
@@ -116,7 +117,10 @@ async function mergePage(
     offset = line.offset;
     const balanceAfter = newestFirst ? balance : balance + line.amount;
     balance = newestFirst ? balance - line.amount : balanceAfter;
-    if (offset !== after?.offset || sign * (line.leg - after.leg) > 0) lines.push({ ...line, balance: balanceAfter });
+    if (offset !== after?.offset || sign * (line.leg - after.leg) > 0) {
+      lines.push({ ...line, balance: balanceAfter });
+      dataBytes += line.data?.length ?? 0;
+    }
   }
   return { page: { lines, more: true }, last };
 }

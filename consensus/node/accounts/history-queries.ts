@@ -18,7 +18,7 @@ import type {
   StatementLine,
   StatementQuery,
 } from '../../ports/account-reads.ts';
-import type { ByteString, HoldId } from '../../vocabulary/accounts.ts';
+import type { HoldId } from '../../vocabulary/accounts.ts';
 import { defined } from '../../vocabulary/assert.ts';
 import { ACCOUNT_PAGE_BYTES_MAX } from '../../vocabulary/limits.ts';
 import type { Refusal } from '../../vocabulary/types.ts';
@@ -103,7 +103,7 @@ export class HistoryQueries {
 
   async #statement(query: StatementQuery): Promise<AccountAnswer | Refusal> {
     const { after, limit, newestFirst } = query;
-    const source = this.#sourceOf(query.account);
+    const source = this.#sourceOf(query);
     const range = await this.#rangeOf(query, after?.offset);
     if ('kind' in range) return range;
     const page = source && (await statementPage(source, { from: range.since, end: range.until, after, limit, newestFirst }));
@@ -115,7 +115,7 @@ export class HistoryQueries {
     const { untilOffset: end = log.lastOffset + 1, after } = query;
     if (end > log.lastOffset + 1) return beyondLog('until', end, log);
     if (after !== undefined && after.offset > log.lastOffset) return foreignCursor(after.offset, log);
-    const source = this.#sourceOf(query.account);
+    const source = this.#sourceOf(query);
     return statementOf(source === undefined ? EMPTY_PAGE : await datedStatements.page(this.#book, { ...source, log, end }, query), end);
   }
 
@@ -168,10 +168,10 @@ export class HistoryQueries {
     };
   }
 
-  #sourceOf(id: ByteString): StatementSource | undefined {
+  #sourceOf({ account: id, withData = false }: Pick<StatementQuery, 'account' | 'withData'>): StatementSource | undefined {
     const { grant, isTimeUp } = this.#parts;
     const account = this.#book.find(id);
-    return account && { chain: this.#chainOf(account), table: this.#book.table, grant, isTimeUp };
+    return account && { chain: this.#chainOf(account), table: this.#book.table, grant, withData, isTimeUp };
   }
 
   #chainOf(account: Account): LegChain {

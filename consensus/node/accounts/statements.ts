@@ -7,14 +7,15 @@ import type { Grant } from '../../accounts/grant.ts';
 import { visibleTo } from '../../accounts/visible-outcome.ts';
 import { LEG_AFTER_ALL, type StatementLine, type StatementQuery } from '../../ports/account-reads.ts';
 import { defined } from '../../vocabulary/assert.ts';
-import { STATEMENT_PAGE_LINES_MAX } from '../../vocabulary/limits.ts';
-import { balanceIn } from '../../vocabulary/posted.ts';
+import { STATEMENT_PAGE_DATA_BYTES, STATEMENT_PAGE_LINES_MAX } from '../../vocabulary/limits.ts';
+import { balanceIn, dataOf } from '../../vocabulary/posted.ts';
 import { type Bounds, HistoryError, type LegChain, type Link, type LinkRange } from './leg-chain.ts';
 
 export interface StatementSource {
   readonly chain: LegChain;
   readonly table: AccountTable;
   readonly grant: Grant | undefined;
+  readonly withData: boolean;
   /** Whether the call has used up its time budget. A page then ends as soon as it has a line. */
   readonly isTimeUp: () => boolean;
 }
@@ -67,7 +68,7 @@ async function readPage(source: StatementSource, query: PageQuery): Promise<Page
       for (const started of reads) started?.catch(() => undefined);
       for (const [at, range] of ranges.entries()) {
         lines.push(...(await (reads[at] ?? read(range))).slice(0, wanted()));
-        if (wanted() === 0 || (lines.length > 0 && isTimeUp())) return { lines, more: true };
+        if (maybeEndAtDataLimit(source, lines) || wanted() === 0 || (lines.length > 0 && isTimeUp())) return { lines, more: true };
       }
     }
     return { lines, more: false };
@@ -76,7 +77,19 @@ async function readPage(source: StatementSource, query: PageQuery): Promise<Page
   }
 }
 
-/** At least the `wanted` number of lines, unless the range has fewer or the time is up. */
+/** If the data of the lines fills a page, drops the lines after the one that fills it. */
+function maybeEndAtDataLimit({ withData }: StatementSource, lines: StatementLine[]): boolean {
+  if (!withData) return false;
+  let bytes = 0;
+  const last = lines.findIndex(({ data }) => {
+    bytes += data?.length ?? 0;
+    return bytes >= STATEMENT_PAGE_DATA_BYTES;
+  });
+  if (last >= 0) lines.length = last + 1;
+  return last >= 0;
+}
+
+/** At least the `wanted` number of lines, unless the range has fewer, their data fills a page, or the time is up. */
 async function newestLinesIn(source: StatementSource, query: PageQuery, range: LinkRange, wanted: () => number): Promise<StatementLine[]> {
   const { chain, isTimeUp } = source;
   const lines: StatementLine[] = [];
@@ -85,6 +98,7 @@ async function newestLinesIn(source: StatementSource, query: PageQuery, range: L
   while (offset >= range.from && lines.length < wanted() && (lines.length === 0 || !isTimeUp())) {
     const link = await chain.linkAt(offset);
     lines.push(...linesOf(source, link, query, wanted() - lines.length));
+    if (maybeEndAtDataLimit(source, lines)) break;
     offset = link.previous;
   }
   return lines;
@@ -99,6 +113,7 @@ async function oldestLinesIn(source: StatementSource, query: PageQuery, range: L
     for (const offset of await chain.offsetsIn(range)) {
       if (offset >= query.end || lines.length >= wanted() || (lines.length > 0 && isTimeUp())) break;
       lines.push(...linesOf(source, await chain.linkAt(offset), query, wanted() - lines.length));
+      if (maybeEndAtDataLimit(source, lines)) break;
     }
     return lines;
   }
@@ -106,6 +121,7 @@ async function oldestLinesIn(source: StatementSource, query: PageQuery, range: L
     const link = await chain.linkAt(offset);
     if (offset < query.end) lines.unshift(...linesOf(source, link, query, wanted()));
     lines.length = Math.min(lines.length, wanted());
+    maybeEndAtDataLimit(source, lines);
     offset = link.previous;
   }
   return lines;
@@ -113,7 +129,7 @@ async function oldestLinesIn(source: StatementSource, query: PageQuery, range: L
 
 /** The first `linesMax` lines of one transaction that follow the cursor, in the direction of the statement. */
 export function linesOf(
-  { chain, table, grant }: StatementSource,
+  { chain, table, grant, withData }: StatementSource,
   link: Link,
   query: Pick<PageQuery, 'after' | 'newestFirst'>,
   linesMax: number,
@@ -124,6 +140,7 @@ export function linesOf(
   const outcome = posted.decodeOutcome(chain.account.id);
   const visible = grant && defined(visibleTo(grant, label, outcome), 'a transaction of a readable account');
   const key = visible?.showsKey === false ? undefined : label.key;
+  const data = withData && key !== undefined ? dataOf(posted) : undefined;
   const { effectiveAt, tags, reverses, partlyReverses, reinstates } = visible?.outcome ?? outcome;
   // A copy, because the digest may be a subarray of a large buffer.
   const entryPosition = { index: entry.index, digest: new Uint8Array(entry.digest) };
@@ -151,6 +168,7 @@ export function linesOf(
       counterparty: table.idOf(counterparty),
       amount,
       balance,
+      data,
     });
     if (lines.length >= linesMax) break;
   }

@@ -84,8 +84,14 @@ const LIMIT_NAMES = Object.values(OPERATION_FIELDS).flatMap((fields) =>
 );
 /** The limits for which every release has refused null. No such call can have paid. */
 const REFUSES_NULL = /^(Source\.(atMost|keep)$|Revers\w+\.amounts?$|(LegRequest|\w*Transfer\w*)\.(sources|atLeast)$)/;
-/** One row for each release that extends a released response. These fields come last, so constructors stay valid. */
-const ADDED_RESPONSE_FIELDS = [['partlyReverses', 'reinstates', 'refundedLegs', 'reversible', 'reversalOffsets']];
+/**
+ * One row for each release that extends a released response, with `field` or `Model.field`. These fields come last, so
+ * constructors stay valid.
+ */
+const ADDED_RESPONSE_FIELDS = [
+  ['partlyReverses', 'reinstates', 'refundedLegs', 'reversible', 'reversalOffsets'],
+  ['StatementLine.data', 'StatementLine.dataBase64'],
+];
 
 /** Returns the named components and all that they refer to. Each model follows those that it uses. */
 export function describeModels(names: readonly string[]): Model[] {
@@ -101,7 +107,7 @@ export function describeModels(names: readonly string[]): Model[] {
       type: typeOf(withoutNull(field)),
       isRequired: schema.required?.includes(fieldName) === true && withoutNull(field) === field,
       onNull: REFUSES_NULL.test(`${name}.${fieldName}`) ? ('refuse' as const) : isLimit(schema, fieldName) ? ('send' as const) : undefined,
-      revision: ADDED_RESPONSE_FIELDS.findIndex((row) => row.includes(fieldName)) + 1,
+      revision: ADDED_RESPONSE_FIELDS.findIndex((row) => row.includes(fieldName) || row.includes(`${name}.${fieldName}`)) + 1,
     }));
     fields.sort((a, b) => a.revision - b.revision);
     models.set(name, { name, doc: schema.description ?? '', isRequest: schema.additionalProperties === false, fields });

@@ -244,6 +244,8 @@ class StatementLine:
     """The transactions that it refunded in part. Absent if there are none."""
     reinstates: list[TransactionRef] = field(default_factory=list)
     """The refunds that it undid. Absent if there are none."""
+    data: bytes | None = None
+    """The data of the transaction, if it was requested and `key` is not hidden."""
 
 
 def _decode_statement_line(json: Any) -> StatementLine:
@@ -262,6 +264,7 @@ def _decode_statement_line(json: Any) -> StatementLine:
         [_decode_transaction_ref(item) for item in json["reverses"]],
         [_decode_transaction_ref(item) for item in value] if (value := json.get("partlyReverses")) else [],
         [_decode_transaction_ref(item) for item in value] if (value := json.get("reinstates")) else [],
+        _values.decode_bytes(json, "data"),
     )
 
 

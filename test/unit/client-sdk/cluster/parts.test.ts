@@ -219,8 +219,8 @@ describe('generated keys', () => {
 
 test('negotiation selects the highest common protocol version', () => {
   assert.equal(commonProtocol({ protocolMin: 1, protocolMax: 1 }), 1);
-  assert.equal(commonProtocol({ protocolMin: 0, protocolMax: 9 }), 3);
-  assert.equal(commonProtocol({ protocolMin: 4, protocolMax: 9 }), undefined);
+  assert.equal(commonProtocol({ protocolMin: 0, protocolMax: 9 }), 4);
+  assert.equal(commonProtocol({ protocolMin: 5, protocolMax: 9 }), undefined);
   assert.equal(commonProtocol({ protocolMin: 0, protocolMax: 0 }), undefined);
 });
 

@@ -140,7 +140,7 @@ test('a message that cannot be served ends its stream with a status and a code, 
       'WRONG_CLUSTER',
       /expects cluster dddddddddddd, n1 belongs to cccccccccccc/,
     ],
-    [[submitRequest(1, [], { hello: { ...HELLO, protocolMin: 4, protocolMax: 9 } })], 9, 'VERSION_SKEW', /upgrade the older/],
+    [[submitRequest(1, [], { hello: { ...HELLO, protocolMin: 5, protocolMax: 9 } })], 9, 'VERSION_SKEW', /upgrade the older/],
     [[submitRequest(1, []), submitRequest(2, [], { partition: 2 })], 3, 'INVALID', /one stream per partition/],
     [
       [submitRequest(1, [transactionOf(1)]), submitRequest(1, [transactionOf(2)])],

@@ -97,7 +97,7 @@ test('a workbook is read no faster than it is consumed, and a failure of the sta
     for (; read < 2_000; read++) yield line;
     throw failure;
   }
-  const file = statementXlsx(lines(), 'EUR/2');
+  const file = statementXlsx(lines(), { asset: 'EUR/2' });
   await file.next();
   for (let turns = 0; turns < 100; turns++) await turn();
   assert.ok(read < 10, `${read} lines were read`);

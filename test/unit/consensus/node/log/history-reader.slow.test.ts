@@ -10,7 +10,7 @@ import type { Host } from '../../../../support/node-cluster.ts';
 import { RecordedArchive } from '../../../../support/recorded-archive.ts';
 
 const LEGS = [{ from: 'a', to: 'b', amount: 7n }];
-const OLD = { key: 'old', legs: [{ from: 'late', to: 'dormant', amount: 3n }] };
+const OLD = { key: 'old', legs: [{ from: 'late', to: 'dormant', amount: 3n }], data: 'Rent' };
 
 /** The leader has snapshots, and keeps its whole log until `dropLog`. A follower always does, and backs the archive. */
 async function unarchivedWorld(t: TestContext) {
@@ -259,6 +259,17 @@ test('a statement makes progress on a slow store, even if the cache holds only t
   archive.cachedChunksMax = 2;
   assert.deepEqual(await lines(accounts, 'a'), journal.linesOf('a'));
   assert.deepEqual(await lines(accounts, 'b', { newestFirst: true }), journal.linesOf('b').reverse());
+});
+
+test('an archived statement line has its data, in both orders', async (t) => {
+  const { accounts, archive, run } = await archivedWorld(t);
+  for (const by of [undefined, 'effectiveAt'] as const) {
+    for (const newestFirst of [false, true]) {
+      const [line] = await run(collect(accounts.statement('dormant', { by, newestFirst, withData: true })));
+      assert.deepEqual(line?.data, Buffer.from(OLD.data));
+    }
+  }
+  assert.ok(archive.requests > 0);
 });
 
 test('COMPACTED refers to the start of the archive, even if only the read reveals it', async (t) => {

@@ -20,6 +20,8 @@ import java.util.Map;
  * @param reverses The transactions of which this one left nothing to reverse.
  * @param partlyReverses The transactions that it refunded in part. Absent if there are none.
  * @param reinstates The refunds that it undid. Absent if there are none.
+ * @param data The data of the transaction, if it was requested and {@code key} is not hidden.
+ * @param dataBytes Replaces {@code data} for bytes that are not UTF-8.
  */
 public record StatementLine(
     @JsonProperty(value = "offset", required = true) long offset,
@@ -35,7 +37,9 @@ public record StatementLine(
     @JsonProperty("tags") Map<String, String> tags,
     @JsonProperty(value = "reverses", required = true) List<TransactionRef> reverses,
     @JsonProperty("partlyReverses") List<TransactionRef> partlyReverses,
-    @JsonProperty("reinstates") List<TransactionRef> reinstates) {
+    @JsonProperty("reinstates") List<TransactionRef> reinstates,
+    @JsonProperty("data") String data,
+    @JsonProperty("dataBase64") byte[] dataBytes) {
   public StatementLine {
     if (tags == null) tags = Map.of();
     if (reverses == null) reverses = List.of();
@@ -70,6 +74,43 @@ public record StatementLine(
         effectiveAt,
         tags,
         reverses,
+        null,
+        null,
+        null,
+        null);
+  }
+
+  /** Leaves {@code data} and the components after it empty. */
+  public StatementLine(
+      long offset,
+      String place,
+      String cursor,
+      Instant timestamp,
+      Key key,
+      String type,
+      String counterparty,
+      BigInteger amount,
+      BigInteger balance,
+      Instant effectiveAt,
+      Map<String, String> tags,
+      List<TransactionRef> reverses,
+      List<TransactionRef> partlyReverses,
+      List<TransactionRef> reinstates) {
+    this(
+        offset,
+        place,
+        cursor,
+        timestamp,
+        key,
+        type,
+        counterparty,
+        amount,
+        balance,
+        effectiveAt,
+        tags,
+        reverses,
+        partlyReverses,
+        reinstates,
         null,
         null);
   }
