@@ -9,11 +9,11 @@ test('the demo transfers money while nodes are killed, and passes its own checks
   assert.match(lines.at(-1) ?? '', /^VERDICT PASS/, `${result.out}${result.err}`);
   assert.equal(result.code, 0);
   assert.match(result.err, /killed the leader n\d with SIGKILL/);
-  for (const label of ['acknowledged', 'lost', 'duplicated', 'out of order', 'money', 'chain digests', 'longest gap', 'p50 / p99']) {
+  for (const label of ['acknowledged', 'lost', 'duplicated', 'out of order', 'money', 'chain digests', 'longest gap']) {
     assert.ok(result.out.includes(label), label);
   }
   const acknowledged = Number(/acknowledged +(\d+)/.exec(result.out)?.[1]);
   assert.ok(acknowledged > 100, `${acknowledged} transfers`);
   assert.match(result.out, /holds placed +[1-9]\d*\n +declined +[1-9]/);
-  context.diagnostic(lines.filter((line) => /acknowledge|p50/.test(line)).join('; '));
+  context.diagnostic(lines.filter((line) => /acknowledge/.test(line)).join('; '));
 });

@@ -1,5 +1,5 @@
 // `ledgerline demo` (`make demo`): a chaos run with the `bank` workload and killed nodes, in a temporary directory. It
-// prints a short summary instead of keeping a report.
+// prints a short summary instead of keeping a report. The load is fixed, so the summary has no rate or latency.
 import { randomInt } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -21,8 +21,8 @@ import { type Context, rendererOf } from '../common/context.ts';
 import type { Renderer } from '../common/render.ts';
 import type { DemoArguments } from '../serve/server-commands.ts';
 
-/** Operations per second. */
-const RATE_PER_CLIENT = 30;
+/** Operations per second. It is low, so that two cores can run the clients and three nodes that keep restarting. */
+const RATE_PER_CLIENT = 15;
 /** Both limits cap the rate, so that a laptop keeps up and the checker can hold the history in memory. */
 const RATE_MAX = 1_000;
 const OPERATIONS_MAX = 750_000;
@@ -68,10 +68,8 @@ export class DemoObserver implements RunObserver {
   readonly acknowledged = new Set<string>();
   readonly declined = new Set<string>();
   readonly holds = new Set<string>();
-  readonly latenciesMs: number[] = [];
   conflicts = 0;
   resolved = 0;
-  loadMs = 0;
   readonly #render: Pick<Renderer, 'note'>;
   readonly #accounts: number;
   #startedAt = 0;
@@ -91,7 +89,6 @@ export class DemoObserver implements RunObserver {
       this.#startedAt = performance.now();
       this.#note(`three nodes are up, ${this.#accounts} accounts hold ${decimalText(this.totalCents, BANK_ASSET)} together`);
     } else {
-      this.loadMs = performance.now() - this.#startedAt;
       this.#note('the clients have stopped; reading the whole log and all balances from every node');
     }
   }
@@ -108,7 +105,6 @@ export class DemoObserver implements RunObserver {
     if (call.outcome === 'declined') this.declined.add(call.key);
     if (call.outcome !== 'ok') return;
     this.acknowledged.add(call.key);
-    this.latenciesMs.push((call.end ?? call.start) - call.start);
     if (call.op === 'hold') this.holds.add(call.key);
   }
 
@@ -142,8 +138,6 @@ export function summarize({ verdict, checks, counts, longestUnavailableMs }: Run
     ...checks.flatMap(({ violations }) => violations.map(({ message }) => message)),
     ...checks.filter(({ status }) => status === 'inconclusive').map(({ detail }) => detail),
   ];
-  const latenciesMs = Float64Array.from(observed.latenciesMs).sort();
-  const percentile = (share: number): number => latenciesMs[Math.ceil(latenciesMs.length * share) - 1] ?? 0;
   return {
     pass: verdict === 'PASS',
     acknowledged: observed.acknowledged.size,
@@ -162,9 +156,6 @@ export function summarize({ verdict, checks, counts, longestUnavailableMs }: Run
     declined: observed.declined.size,
     holds: observed.holds.size,
     longestGapMs: longestUnavailableMs,
-    p50Ms: percentile(0.5),
-    p99Ms: percentile(0.99),
-    perSecond: observed.loadMs === 0 ? 0 : (observed.acknowledged.size * 1000) / observed.loadMs,
   };
 }
 
@@ -187,8 +178,6 @@ export function summaryText(summary: ReturnType<typeof summarize>): string {
     row('money', `${money} ${summary.moneyConserved ? 'conserved on every node, no limit exceeded' : 'NOT CONSERVED'}`),
     row('logs and chain digests', summary.logsEqual ? `equal on all nodes (${summary.digest.slice(0, 16)}…)` : 'NOT EQUAL'),
     row('longest gap between acknowledgements', `${(summary.longestGapMs / 1000).toFixed(2)} s`),
-    row('transfer p50 / p99', `${summary.p50Ms.toFixed(1)} ms / ${summary.p99Ms.toFixed(1)} ms`),
-    row('transfers per second', summary.perSecond.toFixed(0)),
     ...summary.problems.map((problem) => `  PROBLEM  ${problem}`),
     '',
     summary.pass

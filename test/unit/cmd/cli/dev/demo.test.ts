@@ -17,7 +17,6 @@ function summaryOf(verdict: Verdict, { anomalies = [] as Finding['anomaly'][], u
   observer.onCall({ ...call, key: 'b', end: 11, outcome: 'declined' });
   observer.onCall({ ...call, key: 'c', end: 99, outcome: 'unknown' });
   observer.onCall({ ...call, op: 'resolve', key: 'c', outcome: 'ok', result: 'committed' });
-  observer.loadMs = 500;
   const counts = { calls: 5, acknowledged: 1, declined: 1, refused: 0, unknown: 1, unresolved, faults: 2 };
   const result = { verdict, summary: '', checks: findings.results(() => []), counts, longestUnavailableMs: 700 };
   return summarize(result, observer, { committed: 2, digest: 'ab' });
@@ -26,10 +25,10 @@ function summaryOf(verdict: Verdict, { anomalies = [] as Finding['anomaly'][], u
 const PASSED = {
   ...{ pass: true, acknowledged: 2, committed: 2, lost: 0, duplicated: 0, outOfOrder: 0, unsettled: 0 },
   ...{ moneyConserved: true, totalCents: '200000', logsEqual: true, digest: 'ab', problems: [] },
-  ...{ conflicts: 0, resolved: 1, declined: 1, holds: 1, longestGapMs: 700, p50Ms: 1, p99Ms: 4, perSecond: 4 },
+  ...{ conflicts: 0, resolved: 1, declined: 1, holds: 1, longestGapMs: 700 },
 };
 
-test('the summary has every released field, and counts each idempotency key once', () => {
+test('the summary counts each idempotency key once', () => {
   const summary = summaryOf('PASS', {});
   assert.deepEqual(summary, PASSED);
   assert.match(summaryText(summary), /\nVERDICT PASS: 2 acknowledged transfers[^\n]*$/);
