@@ -6,6 +6,7 @@ import type { Cancel } from '../../ports/timers.ts';
 import { ACCOUNT_SCAN_CHECK_MS, ACCOUNT_SCAN_IDLE_MS, ACCOUNT_SCANS_BYTES_MAX, ACCOUNT_SCANS_MAX } from '../../vocabulary/limits.ts';
 import type { Refusal } from '../../vocabulary/types.ts';
 import type { PartitionContext } from '../background/context.ts';
+import { READ_SHARE_MIN } from '../background/read-throttle.ts';
 import type { ReadPacer } from './read-pacer.ts';
 import type { ScanSteps } from './scan-steps.ts';
 
@@ -26,6 +27,8 @@ interface Scan {
   readonly steps: Steps;
   /** The time of its latest step, on the monotonic clock. */
   steppedAt: number;
+  /** The cost of that step. It is infinite before the first, and after one that read from the disk. */
+  costMs: number;
   /** Set once the scan has ended: the refusal that further steps return. */
   end: Refusal | undefined;
 }
@@ -45,12 +48,14 @@ export class OpenScans {
 
   /** `checkRefusal` is called before each step, and aborts the scan if it returns a refusal. */
   open(steps: Steps, checkRefusal: () => Refusal | undefined): AccountScan {
-    const scan: Scan = { steps, steppedAt: 0, end: undefined };
+    const scan: Scan = { steps, steppedAt: 0, costMs: Number.POSITIVE_INFINITY, end: undefined };
     this.#pacer.charge('call');
     return {
       kind: 'scan',
       next: async (release) => {
-        if (!steps.isCatchingUp) await this.#pacer.throttle(release);
+        // A scan has many short steps. If each waited for the charges of all readers, the scan would take minutes.
+        const waitMsMax = (scan.costMs * Math.max(1, this.#open.size)) / READ_SHARE_MIN;
+        if (!steps.isCatchingUp) await this.#pacer.throttle(release, waitMsMax);
         return this.#pacer.run(() => this.#step(scan, checkRefusal(), release));
       },
       close: () => this.#end(scan, SHUTTING_DOWN),
@@ -64,12 +69,16 @@ export class OpenScans {
   async #step(scan: Scan, checkRefusal: Refusal | undefined, release?: ReleaseBudget): Promise<ScanPart | Refusal> {
     if (checkRefusal !== undefined) this.#end(scan, checkRefusal);
     if (scan.end !== undefined) return scan.end;
-    const part = await this.#pacer.timed(() => scan.steps.next(release));
+    const { timers } = this.#context;
+    const startedAt = timers.monotonic();
+    const step = this.#pacer.timed(() => scan.steps.next(release));
+    scan.costMs = step instanceof Promise ? Number.POSITIVE_INFINITY : timers.monotonic() - startedAt;
+    const part = await step;
     if (part.kind === 'refused') this.#end(scan, part);
     if (part.kind === 'refused' || scan.end !== undefined) return scan.end ?? part;
-    this.#pacer.charge('message');
-    this.#pacer.charge('scannedItem', part.accounts.length + part.holds.length + part.children.length);
-    scan.steppedAt = this.#context.timers.monotonic();
+    scan.costMs += this.#pacer.charge('message');
+    scan.costMs += this.#pacer.charge('scannedItem', part.accounts.length + part.holds.length + part.children.length);
+    scan.steppedAt = timers.monotonic();
     if (part.isLast) this.#end(scan, SHUTTING_DOWN);
     else if (!this.#open.has(scan) && !this.#maybeAdmit(scan)) return TOO_MANY;
     return part;

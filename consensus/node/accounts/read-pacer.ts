@@ -40,15 +40,18 @@ export class ReadPacer {
    * Waits for the charges so far. Later ones do not extend the wait, so no reader starves. A read that waits releases
    * its budget, because the reads in that queue would otherwise wait for its delay as well as their own.
    */
-  async throttle(release?: ReleaseBudget): Promise<void> {
-    const ms = Math.floor(this.#context.readThrottle.delayMs());
+  async throttle(release?: ReleaseBudget, msMax = Number.POSITIVE_INFINITY): Promise<void> {
+    const ms = Math.floor(Math.min(this.#context.readThrottle.delayMs(), msMax));
     if (ms === 0) return;
     release?.();
     await this.#context.closableTimers.wait(ms);
   }
 
-  charge(unit: keyof typeof COSTS_MS, count = 1): void {
-    this.#context.readThrottle.charge(COSTS_MS[unit] * count);
+  /** Returns the milliseconds that it has charged. */
+  charge(unit: keyof typeof COSTS_MS, count = 1): number {
+    const ms = COSTS_MS[unit] * count;
+    this.#context.readThrottle.charge(ms);
+    return ms;
   }
 
   /** Runs `work`, and charges the time of its synchronous part. */

@@ -79,6 +79,28 @@ test('the step after a slow one waits only if the node has writes', async () => 
   }
 });
 
+test('beside other readers, scans in memory together keep the minimum share', async () => {
+  for (const count of [1, 2]) {
+    let entries = 0;
+    const { time, pacer, open } = world(() => ++entries);
+    let steps = 0;
+    const next = () => {
+      steps++;
+      time.now += 5;
+      return { kind: 'part', offset: 1, isLast: false, accounts: [], holds: [], totals: [], children: [] } as const;
+    };
+    const scans = Array.from({ length: count }, () => open({ next, memoryBytes: 0, heapBytes: 0, close: () => undefined }));
+    const running = scans.map(async (scan) => {
+      do pacer.charge('call', 1_000);
+      while ((await scan.next()).kind === 'part');
+    });
+    await time.pass(READ_DELAY_MS_MAX + 1_000);
+    assert.ok(steps >= 35 && steps <= 50, `${steps} steps of 5 ms in a second`);
+    for (const scan of scans) scan.close();
+    await Promise.all([...running, time.pass(READ_DELAY_MS_MAX)]);
+  }
+});
+
 test('a scan keeps its read budget during a step, but not while it waits for the throttle', async () => {
   for (const isThrottled of [false, true]) {
     let entries = 0;
