@@ -1355,6 +1355,101 @@ export namespace ledgerline {
 				  ({ kind?: undefined; generated?: null; named?: null }|{ kind?: "generated"; generated: Uint8Array; named?: null }|{ kind?: "named"; generated?: null; named: Uint8Array })
 				);
 			}
+			class ReadsRequest {
+				constructor(properties?: ledgerline.client.v1.ReadsRequest.$Properties);
+				$unknowns?: Uint8Array[];
+				reads: ledgerline.client.v1.ReadsRequest.Read[];
+				cancelled: number[];
+				static encode(message: ledgerline.client.v1.ReadsRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+				static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.ReadsRequest & ledgerline.client.v1.ReadsRequest.$Shape;
+			}
+			namespace ReadsRequest {
+				interface $Properties {
+					reads?: ledgerline.client.v1.ReadsRequest.Read.$Properties[];
+					cancelled?: number[];
+					$unknowns?: Uint8Array[];
+				}
+				type $Shape = ledgerline.client.v1.ReadsRequest.$Properties;
+				enum Method {
+					METHOD_UNSPECIFIED = 0,
+					METHOD_LOOKUP = 1,
+					METHOD_COMMITTED_OFFSET = 2,
+					METHOD_READ_STATE = 3,
+					METHOD_READ_ACCOUNTS = 4
+				}
+				class Read {
+					constructor(properties?: ledgerline.client.v1.ReadsRequest.Read.$Properties);
+					$unknowns?: Uint8Array[];
+					id: number;
+					method: ledgerline.client.v1.ReadsRequest.Method;
+					request: Uint8Array;
+					timeoutMs: number;
+					static encode(message: ledgerline.client.v1.ReadsRequest.Read.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+					static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.ReadsRequest.Read & ledgerline.client.v1.ReadsRequest.Read.$Shape;
+				}
+				namespace Read {
+					interface $Properties {
+						id?: number;
+						method?: ledgerline.client.v1.ReadsRequest.Method;
+						request?: Uint8Array;
+						timeoutMs?: number;
+						$unknowns?: Uint8Array[];
+					}
+					type $Shape = ledgerline.client.v1.ReadsRequest.Read.$Properties;
+				}
+			}
+			class ReadsResponse {
+				constructor(properties?: ledgerline.client.v1.ReadsResponse.$Properties);
+				$unknowns?: Uint8Array[];
+				replies: ledgerline.client.v1.ReadsResponse.Reply[];
+				static encode(message: ledgerline.client.v1.ReadsResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+				static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.ReadsResponse & ledgerline.client.v1.ReadsResponse.$Shape;
+			}
+			namespace ReadsResponse {
+				interface $Properties {
+					replies?: ledgerline.client.v1.ReadsResponse.Reply.$Properties[];
+					$unknowns?: Uint8Array[];
+				}
+				type $Shape = ledgerline.client.v1.ReadsResponse.$Properties;
+				class Trailer {
+					constructor(properties?: ledgerline.client.v1.ReadsResponse.Trailer.$Properties);
+					$unknowns?: Uint8Array[];
+					key: string;
+					value: string;
+					static encode(message: ledgerline.client.v1.ReadsResponse.Trailer.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+					static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.ReadsResponse.Trailer & ledgerline.client.v1.ReadsResponse.Trailer.$Shape;
+				}
+				namespace Trailer {
+					interface $Properties {
+						key?: string;
+						value?: string;
+						$unknowns?: Uint8Array[];
+					}
+					type $Shape = ledgerline.client.v1.ReadsResponse.Trailer.$Properties;
+				}
+				class Reply {
+					constructor(properties?: ledgerline.client.v1.ReadsResponse.Reply.$Properties);
+					$unknowns?: Uint8Array[];
+					id: number;
+					response: Uint8Array;
+					status: number;
+					details: string;
+					trailers: ledgerline.client.v1.ReadsResponse.Trailer[];
+					static encode(message: ledgerline.client.v1.ReadsResponse.Reply.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+					static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.ReadsResponse.Reply & ledgerline.client.v1.ReadsResponse.Reply.$Shape;
+				}
+				namespace Reply {
+					interface $Properties {
+						id?: number;
+						response?: Uint8Array;
+						status?: number;
+						details?: string;
+						trailers?: ledgerline.client.v1.ReadsResponse.Trailer.$Properties[];
+						$unknowns?: Uint8Array[];
+					}
+					type $Shape = ledgerline.client.v1.ReadsResponse.Reply.$Properties;
+				}
+			}
 			class LookupRequest {
 				constructor(properties?: ledgerline.client.v1.LookupRequest.$Properties);
 				$unknowns?: Uint8Array[];

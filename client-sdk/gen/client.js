@@ -6469,6 +6469,512 @@ export const ledgerline = $root.ledgerline = (() => {
 				};
 				return Key;
 			})();
+			v1.ReadsRequest = (function() {
+				const ReadsRequest = function (properties) {
+					this.reads = [];
+					this.cancelled = [];
+					if (properties)
+						for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+							if (properties[keys[i]] != null && keys[i] !== "__proto__")
+								this[keys[i]] = properties[keys[i]];
+				};
+				ReadsRequest.prototype.reads = $util.emptyArray;
+				ReadsRequest.prototype.cancelled = $util.emptyArray;
+				ReadsRequest.encode = function (message, writer, _depth) {
+					if (!writer)
+						writer = $Writer.create();
+					if (_depth === $undefined)
+						_depth = 0;
+					if (_depth > $util.recursionLimit)
+						throw $Error("max depth exceeded");
+					if (message.reads != null && message.reads.length)
+						for (let i = 0; i < message.reads.length; ++i)
+							$root.ledgerline.client.v1.ReadsRequest.Read.encode(message.reads[i], writer.uint32(18).fork(), _depth + 1).ldelim();
+					if (message.cancelled != null && message.cancelled.length)
+						writer.uint32(26).uint32s(message.cancelled);
+					if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+						for (let i = 0; i < message.$unknowns.length; ++i)
+							writer.raw(message.$unknowns[i]);
+					return writer;
+				};
+				ReadsRequest.decode = function (reader, length, _end, _depth, _target) {
+					if (!(reader instanceof $Reader))
+						reader = $Reader.create(reader);
+					if (_depth === $undefined)
+						_depth = 0;
+					if (_depth > $Reader.recursionLimit)
+						throw $Error("max depth exceeded");
+					let end, message;
+					if (length === $undefined)
+						end = reader.len;
+					else {
+						end = reader.pos + length;
+						if (end > reader.len)
+							throw $RangeError("index out of range");
+						length = reader.len;
+						reader.len = end;
+					}
+					message = _target || new $root.ledgerline.client.v1.ReadsRequest();
+					while (reader.pos < end) {
+						let start = reader.pos;
+						let tag = reader.tag();
+						if (tag === _end) {
+							_end = $undefined;
+							break;
+						}
+						let wireType = tag & 7;
+						switch (tag >>>= 3) {
+						case 2: {
+								if (wireType !== 2)
+									break;
+								if (!(message.reads && message.reads.length))
+									message.reads = [];
+								message.reads.push($root.ledgerline.client.v1.ReadsRequest.Read.decode(reader, reader.size(), $undefined, _depth + 1));
+								continue;
+							}
+						case 3: {
+								if (wireType === 2) {
+									if (!(message.cancelled && message.cancelled.length))
+										message.cancelled = [];
+									reader.uint32s(message.cancelled);
+									continue;
+								}
+								if (wireType !== 0)
+									break;
+								if (!(message.cancelled && message.cancelled.length))
+									message.cancelled = [];
+								message.cancelled.push(reader.uint32());
+								continue;
+							}
+						}
+						reader.skipType(wireType, _depth, tag);
+						if (!reader.discardUnknown) {
+							$util.makeProp(message, "$unknowns", false);
+							(message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+						}
+					}
+					if (length !== $undefined) {
+						if (reader.pos !== end)
+							throw $RangeError("index out of range");
+						reader.len = length;
+					}
+					if (_end !== $undefined)
+						throw $Error("missing end group");
+					return message;
+				};
+				ReadsRequest.Method = (function() {
+					const valuesById = $Object.create(null), values = $Object.create(valuesById);
+					values[valuesById[0] = "METHOD_UNSPECIFIED"] = 0;
+					values[valuesById[1] = "METHOD_LOOKUP"] = 1;
+					values[valuesById[2] = "METHOD_COMMITTED_OFFSET"] = 2;
+					values[valuesById[3] = "METHOD_READ_STATE"] = 3;
+					values[valuesById[4] = "METHOD_READ_ACCOUNTS"] = 4;
+					return values;
+				})();
+				ReadsRequest.Read = (function() {
+					const Read = function (properties) {
+						if (properties)
+							for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+								if (properties[keys[i]] != null && keys[i] !== "__proto__")
+									this[keys[i]] = properties[keys[i]];
+					};
+					Read.prototype.id = 0;
+					Read.prototype.method = 0;
+					Read.prototype.request = $util.newBuffer([]);
+					Read.prototype.timeoutMs = 0;
+					Read.encode = function (message, writer, _depth) {
+						if (!writer)
+							writer = $Writer.create();
+						if (_depth === $undefined)
+							_depth = 0;
+						if (_depth > $util.recursionLimit)
+							throw $Error("max depth exceeded");
+						if (message.id != null && $Object.hasOwnProperty.call(message, "id") && message.id !== 0)
+							writer.uint32(8).uint32(message.id);
+						if (message.method != null && $Object.hasOwnProperty.call(message, "method") && message.method !== 0)
+							writer.uint32(16).int32(message.method);
+						if (message.request != null && $Object.hasOwnProperty.call(message, "request") && message.request.length)
+							writer.uint32(26).bytes(message.request);
+						if (message.timeoutMs != null && $Object.hasOwnProperty.call(message, "timeoutMs") && message.timeoutMs !== 0)
+							writer.uint32(32).uint32(message.timeoutMs);
+						if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+							for (let i = 0; i < message.$unknowns.length; ++i)
+								writer.raw(message.$unknowns[i]);
+						return writer;
+					};
+					Read.decode = function (reader, length, _end, _depth, _target) {
+						if (!(reader instanceof $Reader))
+							reader = $Reader.create(reader);
+						if (_depth === $undefined)
+							_depth = 0;
+						if (_depth > $Reader.recursionLimit)
+							throw $Error("max depth exceeded");
+						let end, message, value;
+						if (length === $undefined)
+							end = reader.len;
+						else {
+							end = reader.pos + length;
+							if (end > reader.len)
+								throw $RangeError("index out of range");
+							length = reader.len;
+							reader.len = end;
+						}
+						message = _target || new $root.ledgerline.client.v1.ReadsRequest.Read();
+						while (reader.pos < end) {
+							let start = reader.pos;
+							let tag = reader.tag();
+							if (tag === _end) {
+								_end = $undefined;
+								break;
+							}
+							let wireType = tag & 7;
+							switch (tag >>>= 3) {
+							case 1: {
+									if (wireType !== 0)
+										break;
+									if (value = reader.uint32())
+										message.id = value;
+									else
+										delete message.id;
+									continue;
+								}
+							case 2: {
+									if (wireType !== 0)
+										break;
+									if (value = reader.int32())
+										message.method = value;
+									else
+										delete message.method;
+									continue;
+								}
+							case 3: {
+									if (wireType !== 2)
+										break;
+									if ((value = reader.bytes()).length)
+										message.request = value;
+									else
+										delete message.request;
+									continue;
+								}
+							case 4: {
+									if (wireType !== 0)
+										break;
+									if (value = reader.uint32())
+										message.timeoutMs = value;
+									else
+										delete message.timeoutMs;
+									continue;
+								}
+							}
+							reader.skipType(wireType, _depth, tag);
+							if (!reader.discardUnknown) {
+								$util.makeProp(message, "$unknowns", false);
+								(message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+							}
+						}
+						if (length !== $undefined) {
+							if (reader.pos !== end)
+								throw $RangeError("index out of range");
+							reader.len = length;
+						}
+						if (_end !== $undefined)
+							throw $Error("missing end group");
+						return message;
+					};
+					return Read;
+				})();
+				return ReadsRequest;
+			})();
+			v1.ReadsResponse = (function() {
+				const ReadsResponse = function (properties) {
+					this.replies = [];
+					if (properties)
+						for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+							if (properties[keys[i]] != null && keys[i] !== "__proto__")
+								this[keys[i]] = properties[keys[i]];
+				};
+				ReadsResponse.prototype.replies = $util.emptyArray;
+				ReadsResponse.encode = function (message, writer, _depth) {
+					if (!writer)
+						writer = $Writer.create();
+					if (_depth === $undefined)
+						_depth = 0;
+					if (_depth > $util.recursionLimit)
+						throw $Error("max depth exceeded");
+					if (message.replies != null && message.replies.length)
+						for (let i = 0; i < message.replies.length; ++i)
+							$root.ledgerline.client.v1.ReadsResponse.Reply.encode(message.replies[i], writer.uint32(18).fork(), _depth + 1).ldelim();
+					if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+						for (let i = 0; i < message.$unknowns.length; ++i)
+							writer.raw(message.$unknowns[i]);
+					return writer;
+				};
+				ReadsResponse.decode = function (reader, length, _end, _depth, _target) {
+					if (!(reader instanceof $Reader))
+						reader = $Reader.create(reader);
+					if (_depth === $undefined)
+						_depth = 0;
+					if (_depth > $Reader.recursionLimit)
+						throw $Error("max depth exceeded");
+					let end, message;
+					if (length === $undefined)
+						end = reader.len;
+					else {
+						end = reader.pos + length;
+						if (end > reader.len)
+							throw $RangeError("index out of range");
+						length = reader.len;
+						reader.len = end;
+					}
+					message = _target || new $root.ledgerline.client.v1.ReadsResponse();
+					while (reader.pos < end) {
+						let start = reader.pos;
+						let tag = reader.tag();
+						if (tag === _end) {
+							_end = $undefined;
+							break;
+						}
+						let wireType = tag & 7;
+						switch (tag >>>= 3) {
+						case 2: {
+								if (wireType !== 2)
+									break;
+								if (!(message.replies && message.replies.length))
+									message.replies = [];
+								message.replies.push($root.ledgerline.client.v1.ReadsResponse.Reply.decode(reader, reader.size(), $undefined, _depth + 1));
+								continue;
+							}
+						}
+						reader.skipType(wireType, _depth, tag);
+						if (!reader.discardUnknown) {
+							$util.makeProp(message, "$unknowns", false);
+							(message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+						}
+					}
+					if (length !== $undefined) {
+						if (reader.pos !== end)
+							throw $RangeError("index out of range");
+						reader.len = length;
+					}
+					if (_end !== $undefined)
+						throw $Error("missing end group");
+					return message;
+				};
+				ReadsResponse.Trailer = (function() {
+					const Trailer = function (properties) {
+						if (properties)
+							for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+								if (properties[keys[i]] != null && keys[i] !== "__proto__")
+									this[keys[i]] = properties[keys[i]];
+					};
+					Trailer.prototype.key = "";
+					Trailer.prototype.value = "";
+					Trailer.encode = function (message, writer, _depth) {
+						if (!writer)
+							writer = $Writer.create();
+						if (_depth === $undefined)
+							_depth = 0;
+						if (_depth > $util.recursionLimit)
+							throw $Error("max depth exceeded");
+						if (message.key != null && $Object.hasOwnProperty.call(message, "key") && message.key !== "")
+							writer.uint32(10).string(message.key);
+						if (message.value != null && $Object.hasOwnProperty.call(message, "value") && message.value !== "")
+							writer.uint32(18).string(message.value);
+						if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+							for (let i = 0; i < message.$unknowns.length; ++i)
+								writer.raw(message.$unknowns[i]);
+						return writer;
+					};
+					Trailer.decode = function (reader, length, _end, _depth, _target) {
+						if (!(reader instanceof $Reader))
+							reader = $Reader.create(reader);
+						if (_depth === $undefined)
+							_depth = 0;
+						if (_depth > $Reader.recursionLimit)
+							throw $Error("max depth exceeded");
+						let end, message, value;
+						if (length === $undefined)
+							end = reader.len;
+						else {
+							end = reader.pos + length;
+							if (end > reader.len)
+								throw $RangeError("index out of range");
+							length = reader.len;
+							reader.len = end;
+						}
+						message = _target || new $root.ledgerline.client.v1.ReadsResponse.Trailer();
+						while (reader.pos < end) {
+							let start = reader.pos;
+							let tag = reader.tag();
+							if (tag === _end) {
+								_end = $undefined;
+								break;
+							}
+							let wireType = tag & 7;
+							switch (tag >>>= 3) {
+							case 1: {
+									if (wireType !== 2)
+										break;
+									if ((value = reader.stringVerify()).length)
+										message.key = value;
+									else
+										delete message.key;
+									continue;
+								}
+							case 2: {
+									if (wireType !== 2)
+										break;
+									if ((value = reader.stringVerify()).length)
+										message.value = value;
+									else
+										delete message.value;
+									continue;
+								}
+							}
+							reader.skipType(wireType, _depth, tag);
+							if (!reader.discardUnknown) {
+								$util.makeProp(message, "$unknowns", false);
+								(message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+							}
+						}
+						if (length !== $undefined) {
+							if (reader.pos !== end)
+								throw $RangeError("index out of range");
+							reader.len = length;
+						}
+						if (_end !== $undefined)
+							throw $Error("missing end group");
+						return message;
+					};
+					return Trailer;
+				})();
+				ReadsResponse.Reply = (function() {
+					const Reply = function (properties) {
+						this.trailers = [];
+						if (properties)
+							for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+								if (properties[keys[i]] != null && keys[i] !== "__proto__")
+									this[keys[i]] = properties[keys[i]];
+					};
+					Reply.prototype.id = 0;
+					Reply.prototype.response = $util.newBuffer([]);
+					Reply.prototype.status = 0;
+					Reply.prototype.details = "";
+					Reply.prototype.trailers = $util.emptyArray;
+					Reply.encode = function (message, writer, _depth) {
+						if (!writer)
+							writer = $Writer.create();
+						if (_depth === $undefined)
+							_depth = 0;
+						if (_depth > $util.recursionLimit)
+							throw $Error("max depth exceeded");
+						if (message.id != null && $Object.hasOwnProperty.call(message, "id") && message.id !== 0)
+							writer.uint32(8).uint32(message.id);
+						if (message.response != null && $Object.hasOwnProperty.call(message, "response") && message.response.length)
+							writer.uint32(18).bytes(message.response);
+						if (message.status != null && $Object.hasOwnProperty.call(message, "status") && message.status !== 0)
+							writer.uint32(24).uint32(message.status);
+						if (message.details != null && $Object.hasOwnProperty.call(message, "details") && message.details !== "")
+							writer.uint32(34).string(message.details);
+						if (message.trailers != null && message.trailers.length)
+							for (let i = 0; i < message.trailers.length; ++i)
+								$root.ledgerline.client.v1.ReadsResponse.Trailer.encode(message.trailers[i], writer.uint32(42).fork(), _depth + 1).ldelim();
+						if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+							for (let i = 0; i < message.$unknowns.length; ++i)
+								writer.raw(message.$unknowns[i]);
+						return writer;
+					};
+					Reply.decode = function (reader, length, _end, _depth, _target) {
+						if (!(reader instanceof $Reader))
+							reader = $Reader.create(reader);
+						if (_depth === $undefined)
+							_depth = 0;
+						if (_depth > $Reader.recursionLimit)
+							throw $Error("max depth exceeded");
+						let end, message, value;
+						if (length === $undefined)
+							end = reader.len;
+						else {
+							end = reader.pos + length;
+							if (end > reader.len)
+								throw $RangeError("index out of range");
+							length = reader.len;
+							reader.len = end;
+						}
+						message = _target || new $root.ledgerline.client.v1.ReadsResponse.Reply();
+						while (reader.pos < end) {
+							let start = reader.pos;
+							let tag = reader.tag();
+							if (tag === _end) {
+								_end = $undefined;
+								break;
+							}
+							let wireType = tag & 7;
+							switch (tag >>>= 3) {
+							case 1: {
+									if (wireType !== 0)
+										break;
+									if (value = reader.uint32())
+										message.id = value;
+									else
+										delete message.id;
+									continue;
+								}
+							case 2: {
+									if (wireType !== 2)
+										break;
+									if ((value = reader.bytes()).length)
+										message.response = value;
+									else
+										delete message.response;
+									continue;
+								}
+							case 3: {
+									if (wireType !== 0)
+										break;
+									if (value = reader.uint32())
+										message.status = value;
+									else
+										delete message.status;
+									continue;
+								}
+							case 4: {
+									if (wireType !== 2)
+										break;
+									if ((value = reader.stringVerify()).length)
+										message.details = value;
+									else
+										delete message.details;
+									continue;
+								}
+							case 5: {
+									if (wireType !== 2)
+										break;
+									if (!(message.trailers && message.trailers.length))
+										message.trailers = [];
+									message.trailers.push($root.ledgerline.client.v1.ReadsResponse.Trailer.decode(reader, reader.size(), $undefined, _depth + 1));
+									continue;
+								}
+							}
+							reader.skipType(wireType, _depth, tag);
+							if (!reader.discardUnknown) {
+								$util.makeProp(message, "$unknowns", false);
+								(message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+							}
+						}
+						if (length !== $undefined) {
+							if (reader.pos !== end)
+								throw $RangeError("index out of range");
+							reader.len = length;
+						}
+						if (_end !== $undefined)
+							throw $Error("missing end group");
+						return message;
+					};
+					return Reply;
+				})();
+				return ReadsResponse;
+			})();
 			v1.LookupRequest = (function() {
 				const LookupRequest = function (properties) {
 					if (properties)

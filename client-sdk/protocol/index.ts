@@ -35,6 +35,7 @@ export {
   type WireRefusal,
   type WireRefusalCode,
 } from './codec-parts.ts';
+export * from './codec-reads.ts';
 export * from './codec-replay.ts';
 export * from './codec-rights.ts';
 export * from './codec-snapshots.ts';

@@ -36,6 +36,7 @@ export const ledgerService = {
   digestAt: method('DigestAt', UNARY),
   readState: method('ReadState', UNARY),
   readAccounts: method('ReadAccounts', UNARY),
+  reads: method('Reads', { request: true, response: true }),
   scanAccounts: method('ScanAccounts', { request: false, response: true }),
   takeSnapshot: method('TakeSnapshot', UNARY),
   transferLeadership: method('TransferLeadership', UNARY),

@@ -5,7 +5,7 @@ import { ServerInterceptingCall, type ServerInterceptingCallInterface } from '@g
 import * as client from '@ledgerline/client/internal';
 import type { ActionDetails, ClientAction } from '../events.ts';
 import { decodeTailRequest } from '../protocol/tail-codec.ts';
-import { type ClientIdentity, callerOf } from './caller.ts';
+import { type ClientIdentity, callerOf, type IdentifiedCall } from './caller.ts';
 
 /** A read of fewer keys than this is an ordinary lookup, as in a transaction function, and is not reported. */
 const BULK_KEYS_MIN = 100;
@@ -51,6 +51,19 @@ export const BULK_READS: ReadonlyMap<string, ReadDecoder> = new Map<string, Read
     },
   ],
 ]);
+
+/** Reports a read of a Reads stream that has a response, as `watchBulkRead` would report its call. */
+export function reportStreamedRead(
+  call: IdentifiedCall & { readonly request: Buffer },
+  { path, response }: { readonly path: string; readonly response: Buffer },
+  onRead: (read: ClientAction) => void,
+): void {
+  const read = BULK_READS.get(path)?.(call.request);
+  if (read === undefined) return;
+  const action = { kind: 'client-acted', ...callerOf(call), ...read } as const;
+  onRead({ ...action, outcome: 'begun' });
+  onRead({ ...action, outcome: 'sent', bytes: response.length });
+}
 
 /** Wraps one call. A call that fails before its first message has disclosed nothing, and is not reported. */
 export function watchBulkRead(

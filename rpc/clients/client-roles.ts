@@ -17,6 +17,8 @@ const LEDGER: Readonly<Record<keyof typeof ledgerService, Permission>> = {
   digestAt: FREE,
   readState: READER,
   readAccounts: GRANTED_READ,
+  // Each read needs the permission of its own method.
+  reads: FREE,
   scanAccounts: GRANTED_READ,
   takeSnapshot: ADMIN,
   transferLeadership: ADMIN,

@@ -1,6 +1,6 @@
 // The client port, which implements client.proto on `NodeService`. This file handles stream heartbeats, health checks,
-// and calls that arrive before bootstrap. The streams are in submit-handler.ts, tail-handler.ts and read-handler.ts,
-// and the unary calls in client-calls.ts.
+// and calls that arrive before bootstrap. Each kind of stream has a handler in a file of its own, and the unary calls
+// are in client-calls.ts.
 
 import type {
   Metadata,
@@ -45,6 +45,7 @@ import { TailRedirects } from './redirects.ts';
 import { addReflection, type LoadReflector } from './reflection.ts';
 import { replay } from './replay-call.ts';
 import { ScopedTails } from './scoped-tails.ts';
+import { StreamedReadsHandler } from './streamed-reads-handler.ts';
 import { type SubmitChannel, SubmitHandler } from './submit-handler.ts';
 import { submitStreamOf } from './submit-one.ts';
 import { SubmitScheduler } from './submit-scheduler.ts';
@@ -80,6 +81,10 @@ interface Stream extends HeartbeatStream {
 }
 
 type StreamCall = IdentifiedCall & ReadingCall & { readonly metadata: Metadata };
+
+type UnaryCall = StreamCall & { readonly request: Buffer };
+/** Rejects with `CallFailure`, which it has logged. */
+type UnaryHandler<Call> = (call: Call) => Promise<Buffer>;
 
 interface ClientTracking {
   readonly clients: ConnectedClients;
@@ -235,18 +240,25 @@ export class ClientServer {
   #addServices(): void {
     this.#health.addTo(this.#server, () => this.#updateHealth());
     if (this.#options.loadReflector !== undefined) addReflection(this.#server, this.#options.loadReflector);
+    const reads: Record<client.StreamedMethod, UnaryHandler<UnaryCall>> = {
+      lookup: this.#readHandler('lookup', lookUp),
+      committedOffset: this.#handler('committedOffset', calls.readCommittedOffset),
+      readState: this.#readHandler('readState', (node, request, reads) => calls.readState(node, request, reads, this.#upgrade.format())),
+      readAccounts: this.#readHandler('readAccounts', readAccounts),
+    };
     this.#server.addService(client.ledgerService, {
       submit: (call: ServerDuplexStream<Buffer, Buffer>) => this.#submit(call, call, 'submit'),
       submitOne: (call: ServerUnaryCall<Buffer, Buffer>, respond: sendUnaryData<Buffer>) => this.#submitOne(call, respond),
       tail: (call: ServerWritableStream<Buffer, Buffer>) => this.#tail(call),
-      lookup: this.#unaryRead('lookup', lookUp),
+      lookup: unaryMethodOf(reads.lookup),
       resolve: this.#unary('resolve', (node, request, call) => resolve(node, request, this.#rightsOf(call, 'resolve'))),
-      committedOffset: this.#unary('committedOffset', calls.readCommittedOffset),
+      committedOffset: unaryMethodOf(reads.committedOffset),
       describe: this.#unary('describe', (node, request, call) => this.#describe(node, request, call)),
       activity: this.#unary('activity', (node, request) => this.#reportActivity(node, request)),
-      digestAt: this.#unaryRead('digestAt', calls.digestAt),
-      readState: this.#unaryRead('readState', (node, request, reads) => calls.readState(node, request, reads, this.#upgrade.format())),
-      readAccounts: this.#unaryRead('readAccounts', readAccounts),
+      digestAt: unaryMethodOf(this.#readHandler('digestAt', calls.digestAt)),
+      readState: unaryMethodOf(reads.readState),
+      readAccounts: unaryMethodOf(reads.readAccounts),
+      reads: (call: ServerDuplexStream<Buffer, Buffer>) => this.#streamedReads(call, reads),
       scanAccounts: this.#readStream(openAccountScan, 'scanAccounts'),
       takeSnapshot: this.#unary('takeSnapshot', calls.takeSnapshot),
       transferLeadership: this.#unary('transferLeadership', calls.transferLeadership),
@@ -304,6 +316,12 @@ export class ClientServer {
     this.#openStream((options) => new TailHandler(call, { ...options, ...parts }), call, 'tail');
   }
 
+  #streamedReads(call: ServerDuplexStream<Buffer, Buffer>, handlers: Record<client.StreamedMethod, UnaryHandler<UnaryCall>>): void {
+    const serve = (method: client.StreamedMethod, read: UnaryCall) => handlers[method](read);
+    const parts = { serve, limits: this.#clients.limits, onBulkRead: this.#options.onBulkRead };
+    this.#openStream((options) => new StreamedReadsHandler(call, { ...options, ...parts }), call, 'reads');
+  }
+
   #readStream(openSource: (...parts: [...Parameters<OpenReadSource>, CallRights]) => ReturnType<OpenReadSource>, name: string) {
     return (call: ServerWritableStream<Buffer, Buffer>): void => {
       const open: OpenReadSource = (...parts) => openSource(...parts, this.#rightsOf(call, name));
@@ -335,8 +353,8 @@ export class ClientServer {
   }
 
   /** A unary call that reads within a budget. */
-  #unaryRead(name: string, serve: (node: NodeService, request: Buffer, reads: CallReads, rights: CallRights) => Promise<Buffer>) {
-    return this.#unary(name, async (node, request, call) => {
+  #readHandler(name: string, serve: (node: NodeService, request: Buffer, reads: CallReads, rights: CallRights) => Promise<Buffer>) {
+    return this.#handler(name, async (node, request, call: UnaryCall) => {
       const reads = this.#reads.of(call, this.#clients.at(call.getPeer()).calls);
       const reply = await serve(node, request, reads, this.#rightsOf(call, name));
       reads.holdReply(reply);
@@ -375,16 +393,21 @@ export class ClientServer {
   }
 
   #unary(name: string, serve: (node: NodeService, request: Buffer, call: ServerUnaryCall<Buffer, Buffer>) => Buffer | Promise<Buffer>) {
-    const answer = async (call: ServerUnaryCall<Buffer, Buffer>): Promise<Buffer> => serve(this.#nodeFor(call), call.request, call);
-    return (call: ServerUnaryCall<Buffer, Buffer>, callback: sendUnaryData<Buffer>): void => {
-      answer(call).then(
-        (response) => callback(null, response),
-        (cause: unknown) => {
-          const failure = failureOf(cause);
-          this.#logFailure(failure, call.getPeer(), name);
-          callback(statusOf(failure));
-        },
-      );
+    return unaryMethodOf(this.#handler(name, serve));
+  }
+
+  #handler<Call extends UnaryCall>(
+    name: string,
+    serve: (node: NodeService, request: Buffer, call: Call) => Buffer | Promise<Buffer>,
+  ): UnaryHandler<Call> {
+    return async (call) => {
+      try {
+        return await serve(this.#nodeFor(call), call.request, call);
+      } catch (cause) {
+        const failure = failureOf(cause);
+        this.#logFailure(failure, call.getPeer(), name);
+        throw failure;
+      }
     };
   }
 
@@ -394,6 +417,15 @@ export class ClientServer {
       return;
     this.#options.log({ kind: 'client-refused', remote, call, code: failure.code, detail: safeText(failure.message) });
   }
+}
+
+function unaryMethodOf(handler: UnaryHandler<ServerUnaryCall<Buffer, Buffer>>) {
+  return (call: ServerUnaryCall<Buffer, Buffer>, callback: sendUnaryData<Buffer>): void => {
+    handler(call).then(
+      (response) => callback(null, response),
+      (failure: CallFailure) => callback(statusOf(failure)),
+    );
+  };
 }
 
 /** A stream that sends heartbeats. Each kind of stream defines their content. */

@@ -5,7 +5,7 @@ import { CODE_TRAILER, ledgerService, MESSAGE_BYTES_MAX } from '#protocol';
 import { CLIENT_REQUEST_BYTES_MAX, DECODED_VALUE_BYTES, STATE_READ_KEYS_MAX } from '../../consensus/vocabulary/limits.ts';
 import type { LogRpc } from '../events.ts';
 import { safeText, setTrailer } from '../safe-status.ts';
-import type { ClientUsage, Rates } from './client-usage.ts';
+import type { ClientLimits, ClientUsage, Rates } from './client-usage.ts';
 import type { ConnectedClients } from './connected-clients.ts';
 import type { HeldMemory } from './held-memory.ts';
 import { IncomingMessages } from './incoming-messages.ts';
@@ -29,7 +29,7 @@ export function limitCalls(clients: ConnectedClients, held: HeldMemory, log: Log
     const remote = call.getPeer();
     const client = clients.at(remote);
     const rates = client.ratesOf(path);
-    const isSubmitStream = path === ledgerService.submit.path;
+    const isRequestStream = path === ledgerService.submit.path || path === ledgerService.reads.path;
     incoming.limit(call, LONG_REQUESTS.has(path) ? MESSAGE_BYTES_MAX : CLIENT_REQUEST_BYTES_MAX);
     let isOpen = false;
     let requestBytes = 0;
@@ -56,8 +56,8 @@ export function limitCalls(clients: ConnectedClients, held: HeldMemory, log: Log
           },
           onReceiveMessage: (message: Uint8Array, proceed) => {
             held.count(message.length);
-            // A submit stream accounts for its own messages. Every other call keeps its request until it ends.
-            if (isOpen && !isSubmitStream) {
+            // A stream of requests accounts for its own messages. Every other call keeps its request until it ends.
+            if (isOpen && !isRequestStream) {
               const bytes = decodedBytesMax(message);
               if (!rates.maybeHoldRequest(bytes)) {
                 refuse('holds too much memory with the requests of its open calls: make fewer concurrent calls');
@@ -81,6 +81,22 @@ export function limitCalls(clients: ConnectedClients, held: HeldMemory, log: Log
         held.count(message.length);
       },
     });
+  };
+}
+
+/**
+ * Counts a read of a Reads stream like a call, until the returned function is called once. Returns `undefined` if such
+ * a call would be delayed or refused.
+ */
+export function maybeAdmitStreamedRead(client: ClientUsage, limits: ClientLimits, request: Uint8Array): (() => void) | undefined {
+  const { calls } = client;
+  const bytes = decodedBytesMax(request);
+  if (client.streams >= limits.streams || calls.waitMs() > 0 || !calls.maybeHoldRequest(bytes)) return undefined;
+  client.streams++;
+  calls.countRequest();
+  return () => {
+    client.streams--;
+    calls.releaseRequest(bytes);
   };
 }
 

@@ -16,7 +16,7 @@ import { encodeBatch } from '../../consensus/vocabulary/batch.ts';
 import type { Entry } from '../../consensus/vocabulary/types.ts';
 import { ClientServer } from '../../rpc/clients/client-server.ts';
 import type { LoadReflector } from '../../rpc/clients/reflection.ts';
-import type { RpcEvent } from '../../rpc/events.ts';
+import type { ClientAction, RpcEvent } from '../../rpc/events.ts';
 import { type ClientLimits, DEFAULT_CLIENT_LIMITS } from '../../rpc/limits/client-usage.ts';
 import { FakeNode, type FakePartition } from './fake-node.ts';
 import { parseEnvelope } from './parse-envelope.ts';
@@ -35,6 +35,7 @@ interface WorldOptions {
   readonly serves?: boolean;
   readonly limits?: Partial<ClientLimits>;
   readonly loadReflector?: LoadReflector;
+  readonly onBulkRead?: (read: ClientAction) => void;
 }
 
 export async function worldOf(t: TestContext, options: WorldOptions = {}): Promise<World> {
@@ -47,6 +48,7 @@ export async function worldOf(t: TestContext, options: WorldOptions = {}): Promi
     waitingFor: () => 'n2',
     limits: { ...DEFAULT_CLIENT_LIMITS, ...options.limits },
     loadReflector: options.loadReflector,
+    onBulkRead: options.onBulkRead,
   });
   if (options.serves !== false) server.serve(node);
   const client = new Client(`127.0.0.1:${server.port}`, credentials.createInsecure(), {

@@ -3,7 +3,7 @@
 import { type ChannelCredentials, type ClientOptions, status } from '@grpc/grpc-js';
 import { tag, WIRE_BYTES, WireReader } from '../../protocol/wire.ts';
 import { CALLS_MAX, type CallSlot, Channels } from './channels.ts';
-import { CHANNEL_OPTIONS, sendUnary, TransportError, type UnaryMethod, type UnaryOptions } from './connection.ts';
+import { CHANNEL_OPTIONS, sendCall, sendUnary, TransportError, type UnaryMethod, type UnaryOptions } from './connection.ts';
 
 /**
  * The maximum number of attempts to reach one node. With five nodes and a random balancer, 1 in 1,000 searches fails.
@@ -89,7 +89,9 @@ export class Balancer {
       for (; link === undefined; link = this.#linkTo(node)) await this.#search(node, remaining());
       const isWrite = WRITES.includes(method);
       try {
-        const response = await sendUnary(this.#slotOn(link), { address: this.#address, method, request, ...remaining() });
+        // Behind a layer 7 balancer, a stream would stay on one node.
+        const send = link.isPerCall ? sendCall : sendUnary;
+        const response = await send(this.#slotOn(link), { address: this.#address, method, request, ...remaining() });
         if (isWrite || responderOf(response) === node) return response;
       } catch (error) {
         // The balancer may have sent the call to another node, which is down.
@@ -139,7 +141,7 @@ export class Balancer {
     link.calls++;
     let isFirst = true;
     return {
-      client: slot.client,
+      ...slot,
       onMessage: (message) => {
         slot.onMessage();
         if (isFirst && message !== undefined) this.#identify(link, responderOf(message));

@@ -3,6 +3,7 @@
 // open or has gone silent, and limits the number of calls on each connection.
 import { ChannelCredentials, type ChannelOptions, type Client, connectivityState, status } from '@grpc/grpc-js';
 import { type DialedClient, dial, isConnected, withRotation } from './dial.ts';
+import { StreamedReads } from './read-stream.ts';
 
 /** The maximum number of calls and streams on one connection. Nodes allow 256, and proxies often 100. */
 export const CALLS_MAX = 100;
@@ -23,6 +24,7 @@ const RESETS_BURST = 800;
 const RESETS_PER_SECOND = 30;
 
 interface Channel extends DialedClient {
+  readonly reads: StreamedReads;
   calls: number;
   /** When the last message arrived. */
   lastMessageAt: number;
@@ -40,6 +42,7 @@ interface Channel extends DialedClient {
 /** One call's slot on a connection. */
 export interface CallSlot {
   readonly client: Client;
+  readonly reads: StreamedReads;
   /** Must be called for each received message. */
   onMessage(message?: Uint8Array): void;
   /** Releases the slot. Must be called once, with the gRPC status of the call. */
@@ -95,6 +98,7 @@ export class Channels {
     channel.calls++;
     return {
       client: channel.client,
+      reads: channel.reads,
       onMessage: () => {
         channel.lastMessageAt = this.#now();
         if (channel.isLate) channel.isDraining = channel.isLate = false;
@@ -135,9 +139,14 @@ export class Channels {
     if (leastLoaded === undefined && this.#hasDialed) this.#rotation++;
     this.#hasDialed = true;
     const { client, close } = dial(this.#address, this.#credentials, this.options);
+    const reads = new StreamedReads(client);
     const channel: Channel = {
       client,
-      close,
+      reads,
+      close: () => {
+        reads.close();
+        close();
+      },
       calls: 0,
       lastMessageAt: 0,
       resets: 0,

@@ -32,6 +32,7 @@ import { isOutOfScope } from '../api/errors.ts';
 import { type CallSlot, Channels } from './channels.ts';
 import { DownloadChannel } from './download-channel.ts';
 import { holdOneMessage } from './hold-one-message.ts';
+import { isSmallRead } from './read-stream.ts';
 
 export const CHANNEL_OPTIONS: ChannelOptions = {
   'grpc-node.flow_control_window': FLOW_CONTROL_WINDOW_BYTES,
@@ -296,11 +297,30 @@ export class NodeConnection {
   }
 }
 
+interface UnaryCall extends UnaryOptions {
+  readonly address: string;
+  readonly method: UnaryMethod;
+  readonly request: Buffer;
+}
+
+/** Like `sendCall`, but frequent small reads share a stream. */
+export async function sendUnary(slot: CallSlot, call: UnaryCall): Promise<Buffer> {
+  const streamed = isSmallRead(call) && !call.signal?.aborted ? slot.reads.maybeRead(call) : undefined;
+  if (streamed === undefined) return sendCall(slot, call);
+  const end = performance.now() + call.timeoutMs;
+  const result = await streamed;
+  if (result === undefined) return sendCall(slot, { ...call, timeoutMs: end - performance.now() });
+  if (result instanceof Error) {
+    slot.release(result.code);
+    throw transportError(call.address, result);
+  }
+  slot.onMessage(result);
+  slot.release(status.OK);
+  return result;
+}
+
 /** Sends one call on the slot, and then releases the slot. Rejects with TransportError. */
-export function sendUnary(
-  slot: CallSlot,
-  call: UnaryOptions & { readonly address: string; readonly method: UnaryMethod; readonly request: Buffer },
-): Promise<Buffer> {
+export function sendCall(slot: CallSlot, call: UnaryCall): Promise<Buffer> {
   const { address, method, request, timeoutMs, signal } = call;
   const { path, requestSerialize } = ledgerService[method];
   return new Promise((resolve, reject) => {

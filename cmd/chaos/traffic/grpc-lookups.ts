@@ -1,5 +1,5 @@
 // Detects the gRPC calls, other than retries, from which the user's service learns the outcome of a write.
-import { ledgerService, v1 } from '#protocol';
+import { decodeReadsRequest, decodeReadsResponse, ledgerService, v1 } from '#protocol';
 import { type CallFilter, type Key, keyText } from './grpc-writes.ts';
 import type { Traffic } from './traffic.ts';
 
@@ -26,6 +26,7 @@ const LOOKUPS: Readonly<Record<string, Lookup>> = {
 
 /** The filter for one call of the method at `path`. It changes no message. */
 export function lookupFilter(path: string, traffic: Traffic): CallFilter {
+  if (path === ledgerService.reads.path) return streamedLookupFilter(traffic);
   const lookup = LOOKUPS[path];
   if (lookup === undefined) return {};
   let key: Key | null | undefined;
@@ -36,6 +37,30 @@ export function lookupFilter(path: string, traffic: Traffic): CallFilter {
     },
     response(bytes) {
       if (key && lookup.isFinal(bytes)) traffic.unresolved.delete(keyText(key));
+      return bytes;
+    },
+  };
+}
+
+/** Applies the filter of its method to each read of a Reads stream. */
+function streamedLookupFilter(traffic: Traffic): CallFilter {
+  const filters = new Map<number, CallFilter>();
+  return {
+    request(bytes) {
+      const { reads, cancelled } = decodeReadsRequest(bytes);
+      for (const { id, method, request } of reads) {
+        const filter = method === undefined ? {} : lookupFilter(ledgerService[method].path, traffic);
+        filters.set(id, filter);
+        void filter.request?.(request);
+      }
+      for (const id of cancelled) filters.delete(id);
+      return bytes;
+    },
+    response(bytes) {
+      for (const { id, response } of decodeReadsResponse(bytes).replies) {
+        if (response.length > 0) void filters.get(id)?.response?.(response);
+        filters.delete(id);
+      }
       return bytes;
     },
   };
