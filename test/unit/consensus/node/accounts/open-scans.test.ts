@@ -87,7 +87,7 @@ test('beside other readers, scans in memory together keep the minimum share', as
     const next = () => {
       steps++;
       time.now += 5;
-      return { kind: 'part', offset: 1, isLast: false, accounts: [], holds: [], totals: [], children: [] } as const;
+      return { kind: 'part', offset: 1, final: false, isLast: false, accounts: [], holds: [], totals: [], children: [] } as const;
     };
     const scans = Array.from({ length: count }, () => open({ next, memoryBytes: 0, heapBytes: 0, close: () => undefined }));
     const running = scans.map(async (scan) => {
