@@ -19,7 +19,7 @@ function differences(shape: protocol.Shape | undefined, field: protobuf.Field | 
   if (type === null) return element === field.type ? [] : [`${path} has the type ${field.type}`];
   const values = typeof element === 'object' && 'values' in element ? element.values : [];
   const fits = (value: unknown, number: number): boolean =>
-    typeof value !== 'string' || (type.valuesById[number] ?? '').endsWith(`_${value.toUpperCase().replaceAll('-', '_')}`);
+    typeof value !== 'string' || (type.valuesById[number] ?? '').endsWith(`_${value.replace(/-|(?<=[a-z])(?=[A-Z])/g, '_').toUpperCase()}`);
   return values.length === Object.keys(type.values).length && values.every(fits) ? [] : [`${path} has other enum values`];
 }
 

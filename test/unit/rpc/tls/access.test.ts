@@ -38,6 +38,7 @@ const LEAST: Readonly<Record<string, Role>> = {
   '/ledgerline.client.v1.Ledger/DigestAt': 'reader',
   '/ledgerline.client.v1.Ledger/ReadState': 'reader',
   '/ledgerline.client.v1.Ledger/ReadAccounts': 'reader',
+  '/ledgerline.client.v1.Ledger/Reads': 'reader',
   '/ledgerline.client.v1.Ledger/ScanAccounts': 'reader',
   '/ledgerline.client.v1.Ledger/TakeSnapshot': 'admin',
   '/ledgerline.client.v1.Ledger/TransferLeadership': 'admin',
