@@ -24,6 +24,8 @@ const MESSAGE_READS_MAX = 100;
 const IDLE_MS = 250;
 /** How long a connection uses calls after a stream has ended without a reply, as it does on a node without Reads. */
 const UNAVAILABLE_MS = 10_000;
+/** How long the node may take to end an idle stream. */
+const END_MS = 1_000;
 const ID_MAX = 2 ** 32 - 1;
 const TIMER_MS_MAX = 2 ** 31 - 1;
 const { nextTick } = process;
@@ -81,6 +83,7 @@ class ReadStream {
   #lastId = 0;
   #lastIdAtCheck = 0;
   #hasReply = false;
+  #hasEnded = false;
 
   constructor(client: Client, onUnavailable: () => void) {
     const { path, requestSerialize, responseDeserialize } = ledgerService.reads;
@@ -89,6 +92,7 @@ class ReadStream {
     // The status follows.
     this.#call.on('error', () => undefined);
     this.#call.once('status', () => {
+      this.#hasEnded = true;
       if (this.isOpen && !this.#hasReply) onUnavailable();
       this.close();
     });
@@ -126,8 +130,15 @@ class ReadStream {
     if (!this.isOpen) return;
     this.isOpen = false;
     this.#idleTimer.stop();
-    this.#call.cancel();
+    if (this.#pending.size > 0) this.#call.cancel();
+    else if (!this.#hasEnded) this.#end();
     for (const settle of this.#pending.values()) settle(result);
+  }
+
+  /** Cancelling would count toward the limit of resets, so only a node that does not end the stream causes that. */
+  #end(): void {
+    const timer = new Timer(() => this.#call.cancel(), END_MS).unref();
+    this.#call.once('status', () => timer.stop()).end();
   }
 
   /** Waits for the pending promise callbacks, so that the reads that they start share a message. */
