@@ -2,6 +2,7 @@
 // by default, and TLS files from the environment. Without an `sslmode`, a remote host must have a valid certificate.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { ConnectionOptions } from 'node:tls';
 import type pg from 'pg';
 import { parse } from 'pg-connection-string';
 import { isLoopbackHostname } from '../../consensus/vocabulary/loopback.ts';
@@ -19,6 +20,8 @@ const VERIFYING_MODES = ['prefer', 'require', 'verify-ca', 'verify-full'];
 const MODES = [...VERIFYING_MODES, 'disable', 'allow', 'no-verify'];
 /** Any of these makes the parser choose a mode. */
 const TLS_PARAMETER = /[?&](?:ssl|sslmode|sslrootcert|sslcert|sslkey)=[^&]/;
+/** The parser reads the files that these name, or needs one. Each implies TLS. */
+const FILE_PARAMETERS = /([?&])(?:(?:sslrootcert|sslcert|sslkey)=[^&]+|uselibpqcompat=true)/g;
 
 /** The option of Node.js, and the variable and the default file of libpq. */
 const TLS_FILES = [
@@ -27,56 +30,77 @@ const TLS_FILES = [
   ['key', 'PGSSLKEY', 'postgresql.key'],
 ] as const;
 
-/** Parameters that `pg` ignores. Applying one could move a running feed to another database, or lock it out. */
-const UNSUPPORTED = [
-  ['dbname', '', 'write the database as the path of the URL'],
-  ['hostaddr', 'PGHOSTADDR', 'use host'],
-  ['service', 'PGSERVICE', 'write its settings into the URL'],
-  ['passfile', '', 'set PGPASSFILE'],
-  ['requiressl', 'PGREQUIRESSL', 'use sslmode=verify-full'],
-  ['channel_binding', 'PGCHANNELBINDING', 'use sslmode=verify-full'],
-  ['gssencmode', 'PGGSSENCMODE', 'use sslmode=verify-full'],
-  ['require_auth', 'PGREQUIREAUTH', 'use sslmode=verify-full'],
-  ['requirepeer', 'PGREQUIREPEER', 'remove it'],
-  ['sslcrl', 'PGSSLCRL', 'remove it'],
-  ['sslcrldir', 'PGSSLCRLDIR', 'remove it'],
-] as const;
-
 type UrlParameters = ReturnType<typeof parse>;
+
+/** The weakest of the connections that are tried for a host. */
+type Transport = 'socket' | 'plaintext' | 'unverified' | 'verified';
+type HasEffect = (value: string, host: UrlParameters, transport: Transport) => boolean;
+
+const isOn = (value: string): boolean => !['0', 'disable', 'prefer'].includes(value);
+const needsVerification: HasEffect = (value, _, transport) => isOn(value) && (transport === 'plaintext' || transport === 'unverified');
+const verifiesChain: HasEffect = (_value, _host, transport) => transport === 'verified';
+const VERIFY = 'set sslmode=verify-full, which authenticates the server, or remove it';
+const relocate = (step: string): string =>
+  `if the feed has run with it, remove it, which keeps its database and checkpoint. Otherwise ${step}`;
+
+/**
+ * Parameters that `pg` ignores, and their variables. Each is refused if libpq would connect differently because of it.
+ * Applying one instead could move a running feed to another database.
+ */
+const UNSUPPORTED: readonly (readonly [name: string, variable: string, hasEffect: HasEffect, hint: string])[] = [
+  ['dbname', '', (value, { database }) => value !== database, relocate('write the database as the path of the URL')],
+  ['hostaddr', 'PGHOSTADDR', (value, { host }) => value !== host, relocate('write the address as the host')],
+  ['service', 'PGSERVICE', () => true, relocate('write its settings into the URL')],
+  ['requiressl', 'PGREQUIRESSL', (value, _, transport) => isOn(value) && transport === 'plaintext', VERIFY],
+  ['channel_binding', 'PGCHANNELBINDING', needsVerification, VERIFY],
+  ['gssencmode', 'PGGSSENCMODE', needsVerification, VERIFY],
+  ['require_auth', 'PGREQUIREAUTH', needsVerification, VERIFY],
+  ['requirepeer', 'PGREQUIREPEER', (_value, _host, transport) => transport === 'socket', 'remove it'],
+  ['sslcrl', 'PGSSLCRL', verifiesChain, 'remove it'],
+  ['sslcrldir', 'PGSSLCRLDIR', verifiesChain, 'remove it'],
+];
 
 export interface DatabaseUrl {
   /** For each host, the configurations to try in order. */
   readonly hosts: readonly (readonly pg.ClientConfig[])[];
   /** `target_session_attrs`. */
   readonly target: string;
-  /** A sentence for each parameter that has no effect. */
-  readonly ignored: readonly string[];
 }
 
 /** Reads the TLS files, so call it for each new connection. Throws a usage error, which never quotes the URL. */
 export function readDatabaseUrl(url: string, env: NodeJS.ProcessEnv): DatabaseUrl {
   const hosts = hostsOf(url, env);
-  const settingOf = (name: string, variable: string): string => String(hosts[0]?.[name] ?? env[variable] ?? '');
-  const ignored = UNSUPPORTED.filter(([name, variable]) => !['', '0', 'disable', 'prefer'].includes(settingOf(name, variable)));
+  for (const host of hosts) checkSupported(host, { env, subject: '--database' });
   return {
     hosts: hosts.map((host) =>
       tlsAttempts(host, env).map((ssl) => ({ ...host, port: Number.parseInt(String(host.port), 10), ssl }) as pg.ClientConfig),
     ),
-    target: settingOf('target_session_attrs', 'PGTARGETSESSIONATTRS'),
-    ignored: ignored.map(([name, variable, step]) => `the parameter ${name}${variable && ` (${variable})`} is ignored: ${step}`),
+    target: String(hosts[0]?.target_session_attrs ?? env.PGTARGETSESSIONATTRS ?? ''),
   };
 }
 
 /**
- * For an installer, which cannot try the feed's connection. Throws a usage error if the URL leaves the mode of a remote
- * host open, because the feed would then exit unless it can verify the certificate. It reads no file.
+ * For an installer, which cannot try the feed's connection. Throws a usage error if the feed would refuse the URL, or
+ * if that leaves the mode of a remote host open, because the feed would then exit unless it can verify the certificate.
+ * It reads no file.
  */
-export function checkSslMode(url: string, { env, source }: { readonly env: NodeJS.ProcessEnv; readonly source: string }): void {
-  if (TLS_PARAMETER.test(url) || MODES.includes(env.PGSSLMODE ?? '') || hostsOf(url, env).every(isLocal)) return;
+export function checkDatabaseUrl(url: string, { env, source }: { readonly env: NodeJS.ProcessEnv; readonly source: string }): void {
+  const subject = `the database URL in ${source}`;
+  const hosts = hostsOf(url.replace(FILE_PARAMETERS, '$1ssl=true'), env);
+  for (const host of hosts) checkSupported(host, { env, subject });
+  if (TLS_PARAMETER.test(url) || MODES.includes(env.PGSSLMODE ?? '') || hosts.every(isLocal)) return;
   throw usageError(
-    `the database URL in ${source} has a remote host and no sslmode`,
+    `${subject} has a remote host and no sslmode`,
     'add ?sslmode=verify-full, and &sslrootcert=FILE for a private CA. sslmode=no-verify encrypts without verification, and sslmode=disable accepts plaintext',
   );
+}
+
+function checkSupported(host: UrlParameters, { env, subject }: { readonly env: NodeJS.ProcessEnv; readonly subject: string }): void {
+  for (const [name, variable, hasEffect, hint] of UNSUPPORTED) {
+    const value = String(host[name] ?? env[variable] ?? '');
+    if (value === '' || !hasEffect(value, host, transportOf(host, env))) continue;
+    throw usageError(`${subject} ${name in host ? `has ${name}` : `is used with ${variable}`}, which is not supported`, hint);
+  }
 }
 
 function hostsOf(url: string, env: NodeJS.ProcessEnv): UrlParameters[] {
@@ -108,15 +132,34 @@ function splitHosts(parameters: UrlParameters, env: NodeJS.ProcessEnv): UrlParam
   return hosts.map((host, at) => ({ ...parameters, host: host || 'localhost', port: (ports[at] ?? ports[0]) || '5432' }));
 }
 
-function tlsAttempts(parameters: UrlParameters, env: NodeJS.ProcessEnv): unknown[] {
+/** `undefined` if the connection has no TLS. */
+function tlsOf(
+  parameters: UrlParameters,
+  env: NodeJS.ProcessEnv,
+): { readonly given: ConnectionOptions; readonly isOptional: boolean } | undefined {
   const mode = MODES.find((one) => one === env.PGSSLMODE) ?? (isLocal(parameters) ? 'allow' : 'verify-full');
   const ssl = (parameters.ssl === '' ? undefined : parameters.ssl) ?? (VERIFYING_MODES.includes(mode) || mode);
   // PostgreSQL has no TLS on a Unix socket.
-  if (ssl === false || ssl === 'disable' || parameters.host?.startsWith('/')) return [false];
-  const files = tlsFiles(env);
+  if (ssl === false || ssl === 'disable' || parameters.host?.startsWith('/')) return undefined;
   const isOptional = !parameters.ssl && ssl !== true && ssl !== 'no-verify';
   const verification = isOptional || ssl === 'no-verify' ? { rejectUnauthorized: false } : {};
-  const given = { ...(typeof ssl === 'object' ? ssl : verification), passphrase: parameters.sslpassword };
+  return {
+    given: { ...(typeof ssl === 'object' ? ssl : verification), passphrase: parameters.sslpassword } as ConnectionOptions,
+    isOptional,
+  };
+}
+
+function transportOf(parameters: UrlParameters, env: NodeJS.ProcessEnv): Transport {
+  if (parameters.host?.startsWith('/')) return 'socket';
+  const tls = tlsOf(parameters, env);
+  if (tls === undefined || tls.isOptional) return 'plaintext';
+  return tls.given.rejectUnauthorized === false ? 'unverified' : 'verified';
+}
+
+function tlsAttempts(parameters: UrlParameters, env: NodeJS.ProcessEnv): unknown[] {
+  const tls = tlsOf(parameters, env);
+  if (tls === undefined) return [false];
+  const [{ given, isOptional }, files] = [tls, tlsFiles(env)];
   // An unusable file must not lead to an unencrypted connection.
   const encrypted = Object.keys(files).length === 0 ? [given] : [{ ...files, ...given }, given];
   return isOptional ? [...encrypted, false] : encrypted;

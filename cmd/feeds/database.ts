@@ -8,7 +8,8 @@ import { readDatabaseUrl } from './database-url.ts';
 
 /** SQLSTATEs of a refused login: a wrong user or password, an unknown database, and a missing CONNECT privilege. */
 const REFUSALS = ['28000', '28P01', '3D000', '42501'];
-const LOGIN_HINT = 'check the user and the database of the URL; the password can also come from PGPASSWORD or ~/.pgpass';
+const LOGIN_HINT =
+  'check the user and the database of the URL; the password can also come from PGPASSWORD or ~/.pgpass, or from the file in PGPASSFILE';
 const ADDRESS_HINT =
   'check the host and port of the URL, and that the primary is running. For a Unix socket, add host=DIRECTORY, such as /var/run/postgresql';
 /** The first pattern that matches the code or the message applies. */
@@ -25,20 +26,20 @@ const TLS_HINTS = [
 
 /** Returns a pool whose database is writable and uses UTF-8. The caller ends it. */
 export async function openDatabase(url: string, options: DatabaseOptions): Promise<DatabasePool> {
-  const { ignored } = readDatabaseUrl(url, options.env ?? process.env);
+  // A refused URL must not be reported as a failed connection.
+  readDatabaseUrl(url, options.env ?? process.env);
   // `pg` warns that its next major version drops the password file. It is bundled, so users cannot act on that.
   process.noDeprecation = true;
   const pool = new DatabasePool(url, options);
   try {
     const { rows } = await pool.query("SELECT current_setting('server_encoding') AS encoding").catch((cause: unknown) => {
-      throw connectError(cause, ignored);
+      throw connectError(cause);
     });
     if (rows[0].encoding !== 'UTF8')
       throw usageError(
         `the database has the encoding ${rows[0].encoding}`,
         "create one with `CREATE DATABASE NAME ENCODING 'UTF8' TEMPLATE template0`",
       );
-    for (const sentence of ignored) process.emitWarning(`--database: ${sentence}`);
     return pool;
   } catch (error) {
     await pool.end();
@@ -46,11 +47,11 @@ export async function openDatabase(url: string, options: DatabaseOptions): Promi
   }
 }
 
-function connectError(cause: unknown, ignored: readonly string[]): CommandError {
+function connectError(cause: unknown): CommandError {
   const code = stateOf(cause);
   // A host with several addresses fails with one error for each.
   const message = messageOf(cause instanceof AggregateError ? cause.errors[0] : cause);
-  const reason = [message.trim(), ...ignored].join('; ');
+  const reason = message.trim();
   const tlsHint = isTransientError(cause) ? undefined : TLS_HINTS.find(([pattern]) => pattern.test(`${code} ${message}`))?.[1];
   if (REFUSALS.includes(code) || message.startsWith('SASL'))
     return usageError(`PostgreSQL refused the connection: ${reason}`, tlsHint ?? LOGIN_HINT);

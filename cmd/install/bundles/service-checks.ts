@@ -1,7 +1,7 @@
 // Fails an installation if a restarted service has a problem that it did not have before, so that a loop over the
 // machines stops at the first one.
 import type { NodeStatus } from '@ledgerline/client';
-import { checkSslMode } from '../../feeds/database-url.ts';
+import { checkDatabaseUrl } from '../../feeds/database-url.ts';
 import { newProblem, type Problem, problemsOf } from '../../shared/status/node-problems.ts';
 import { NODE_UNIT } from './bundle.ts';
 import { type Installation, refusal } from './installation.ts';
@@ -19,7 +19,7 @@ const NO_RESPONSE = 'does not respond';
 export function checkDatabases(installation: Installation): void {
   for (const path of installation.manifest.services.flatMap(({ files }) => files)) {
     const [, url] = /^LEDGERLINE_DATABASE="(.*)"$/m.exec(installation.textOf(path) ?? '') ?? [];
-    if (url !== undefined) checkSslMode(url, { env: {}, source: `the \`databaseFile\` of site.yaml, from which ${path} was written,` });
+    if (url !== undefined) checkDatabaseUrl(url, { env: {}, source: `the \`databaseFile\` of site.yaml, from which ${path} was written,` });
   }
 }
 

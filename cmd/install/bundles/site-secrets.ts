@@ -2,7 +2,7 @@
 // site-keys.ts has the keys of the archive, and site-credentials.ts the credentials of its store.
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { checkSslMode } from '../../feeds/database-url.ts';
+import { checkDatabaseUrl } from '../../feeds/database-url.ts';
 import { newSecret, readSecrets } from '../../feeds/webhook/secrets.ts';
 import { readTokenFile } from '../../gateway/token-file.ts';
 import { pathOf } from '../../shared/paths.ts';
@@ -23,7 +23,7 @@ export async function loadSecrets(site: Site, out: string): Promise<ReadonlyMap<
     const url = (await readText(given(databaseFile))).trim();
     if (!/^postgres(?:ql)?:\/\/\S+$/.test(url))
       throw siteError(`${given(databaseFile)} must contain only a PostgreSQL URL`, 'write e.g. postgres://finance:PASSWORD@db/books');
-    checkSslMode(url, { env: {}, source: given(databaseFile) });
+    checkDatabaseUrl(url, { env: {}, source: given(databaseFile) });
     texts.set(`${name}.database`, url);
   }
   for (const [name, { secretFile }] of Object.entries(site.webhooks)) {

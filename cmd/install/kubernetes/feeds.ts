@@ -1,6 +1,6 @@
 // What the first hook does for the feeds of a release: it checks their databases, and records their starts in the
 // ConfigMap RELEASE-feeds, which their pods read.
-import { checkSslMode } from '../../feeds/database-url.ts';
+import { checkDatabaseUrl } from '../../feeds/database-url.ts';
 import type { KubernetesApi, KubernetesObject } from '../../shared/kubernetes-api.ts';
 import { type FeedStarts, unknownStarts, withStarts } from '../feed-starts.ts';
 import type { ReleaseSpec } from './spec.ts';
@@ -19,7 +19,7 @@ interface FeedRelease extends Pick<ReleaseSpec, 'feeds'> {
 export function checkDatabases({ feeds = {} }: ReleaseSpec, env: NodeJS.ProcessEnv): void {
   for (const [feed, { databaseVariable, variables }] of Object.entries(feeds)) {
     const url = env[databaseVariable];
-    if (url !== undefined) checkSslMode(url.trim(), { env: variables, source: `the Secret of ${feed}` });
+    if (url !== undefined) checkDatabaseUrl(url.trim(), { env: variables, source: `the Secret of ${feed}` });
   }
 }
 

@@ -184,7 +184,7 @@ describe('the database of a feed', { skip: needs('PostgreSQL') }, () => {
       [`${at('postgres')}?sslmode=require`, {}, /sslrootcert=FILE.*sslmode=no-verify/],
       [at('postgres'), { PGSSLMODE: 'require' }, /sslmode=no-verify/],
       [`${at('postgres', 'localhost')}?sslmode=verify-ca&sslrootcert=${ca}`, {}, /uselibpqcompat=true/],
-      [`${at('postgres')}_absent?dbname=postgres`, {}, /dbname is ignored/],
+      [`${at('postgres')}_absent?dbname=postgres`, {}, /dbname, which is not supported/],
     ];
     for (const [url, env = {}, hint] of cases) {
       const { stdout } = await promisify(execFile)(join(postgresDirectory() ?? '', 'psql'), ['-XAt', url, '-c', ENCRYPTION], { env });
