@@ -237,7 +237,7 @@ for prerequisite in "$@"; do
 
     # These cannot be installed, or only the deployment tests need them.
     Linux | root | Bash | /dev/full | 'cgroup v1' | 'the release history' | 'the sample journal') ;;
-    'Docker Compose' | 'a Kubernetes node' | 'PID namespaces') ;;
+    'Docker Compose' | 'a Kubernetes node' | 'PID namespaces' | 'mount namespaces') ;;
     *) note "unknown prerequisite $prerequisite: add it to .ci/setup.sh" && exit 1 ;;
   esac
 done

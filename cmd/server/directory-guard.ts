@@ -13,19 +13,20 @@ import { NodeKeyIndex } from '../../log/keys/node-key-index.ts';
 import { KEY_INDEX_DIRECTORY } from '../../log/level/directories.ts';
 import { descriptorBudget } from '../shared/descriptor-budget.ts';
 import { KEY_READS_MAX } from '../shared/thread-pool.ts';
+import { findUnmountedVolume, MOUNT_REMEDY } from '../shared/unmounted-volume.ts';
 import type { Log } from './log-lines.ts';
 import { keyMemoryOf, memoryLimitOf } from './memory-limit.ts';
 import type { NodeMetrics } from './metrics/node-metrics.ts';
 import { NodeTimers } from './node-timers.ts';
 import type { ServerConfig } from './server-config.ts';
 
-/** Throws `LogError` unless the directory is absent, empty or a data directory. Call it before creating the lock. */
+/** Throws `LogError` unless this is a data directory, or a new one can be created. Call it before creating the lock. */
 export async function checkUsableDirectory(path: string): Promise<void> {
   let names: string[];
   try {
     names = withoutSystemFiles(await readdir(path));
   } catch (error) {
-    if (hasCode(error, 'ENOENT')) return;
+    if (hasCode(error, 'ENOENT')) return checkMounted(path);
     throw new LogError('IO', {
       what: messageOf(error),
       next: 'Give the node a readable and writable directory.',
@@ -35,12 +36,20 @@ export async function checkUsableDirectory(path: string): Promise<void> {
   }
   const isOurs = names.includes(KEY_INDEX_DIRECTORY) || names.includes(IDENTITY_FILE);
   const [foreign] = names;
-  if (isOurs || foreign === undefined) return;
+  if (isOurs) return;
+  if (foreign === undefined) return checkMounted(path);
   throw new LogError('FOREIGN_FILE', {
     what: 'this is not a Ledgerline data directory, and it is not empty',
     next: 'Give the node a directory of its own.',
     location: { file: `${path}/${foreign}` },
   });
+}
+
+async function checkMounted(path: string): Promise<void> {
+  const volume = await findUnmountedVolume(path);
+  if (volume === undefined) return;
+  const what = `the data directory is empty, and its volume ${volume} is not mounted`;
+  throw new LogError('IO', { what, next: MOUNT_REMEDY, location: { file: path } });
 }
 
 /** Each check lists one directory. */

@@ -49,6 +49,7 @@ const PROBES = {
   root: () => process.geteuid?.() === 0,
   '/dev/full': () => existsSync('/dev/full'),
   'PID namespaces': () => succeeds('unshare', '--pid', '--fork', 'true'),
+  'mount namespaces': () => succeeds('unshare', '--mount', 'mount', '--bind', '/etc/fstab', '/etc/fstab'),
   'cgroup v1': () => existsSync('/sys/fs/cgroup/memory/tasks'),
   'ext4 on a loop device': () => canMount('ext4'),
   'xfs on a loop device': () => canMount('xfs'),

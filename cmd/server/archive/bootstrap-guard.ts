@@ -1,11 +1,13 @@
 // Keeps a new cluster from bootstrapping unless its archive location is known to hold no history. After the loss of all
 // disks, an empty ledger would otherwise accept old idempotency keys as new. This module is loaded only for a node
 // that may bootstrap a new ledger with an archive.
+import { fileURLToPath } from 'node:url';
 import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
 import { holdsHistory } from '../../../log/archive/archive.ts';
 import type { ObjectStore, StoreOptions, StoreSettings } from '../../../log/archive/stores/object-store.ts';
 import { openStore } from '../../../log/archive/stores/open-store.ts';
 import { shellLine } from '../../shared/shell.ts';
+import { findUnmountedVolume, MOUNT_REMEDY } from '../../shared/unmounted-volume.ts';
 
 /** The pause between checks. An empty location is also checked again, because the other nodes may start much later. */
 const CHECK_INTERVAL_MS = 2_000;
@@ -47,6 +49,9 @@ export class BootstrapGuard {
     const { url } = this.#settings;
     const restore = `\`${shellLine(['ledgerline', 'restore', url, '--config', 'FILE', '--replace'])}\``;
     try {
+      const volume = url.startsWith('file:') ? await findUnmountedVolume(fileURLToPath(url)) : undefined;
+      if (volume !== undefined)
+        return `does not bootstrap a new cluster, because the volume ${volume} of ${url} is not mounted. ${MOUNT_REMEDY}`;
       this.#store ??= await openStore(this.#settings, this.#options);
       if (this.#isClosed) this.#store.close();
       if (!(await holdsHistory(this.#store))) return undefined;
