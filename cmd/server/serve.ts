@@ -536,6 +536,7 @@ async function startNode(
     peerRequests: peers.requests,
     deltasOf,
     resumeKeyId: resumeKeyIdOf(genesis.clusterId),
+    restoredIndex: (partition) => ancestry()[0]?.lastIndexes[partition - 1],
     space,
     storage: fitToMemory(config.storage, memoryLimitOf('self')),
     heapBytes: getHeapStatistics().heap_size_limit,

@@ -1,6 +1,7 @@
 // The context that all components of a partition share. Each component takes it, plus only the other components that it
 // calls. Also declares the interfaces between replica, partition and node, so that it imports no higher layer.
 
+import type { PauseState } from '#model/pause.js';
 import type { FollowerProgress, Input, Ready, Status } from '../../core/interface.ts';
 import type { Trace } from '../../core/trace.ts';
 import type { PartitionArchive } from '../../ports/archive.ts';
@@ -54,6 +55,8 @@ export interface NodeContext {
   readonly deltasOf: DeltasOf;
   /** The id of the named key that ends the pause. Required if the genesis has one. */
   readonly resumeKeyId?: Uint8Array | undefined;
+  /** The index of the last entry that a restore has kept in a partition, if the node knows of one. */
+  readonly restoredIndex?: ((partition: number) => number | undefined) | undefined;
   /** The election timeout and heartbeat interval. Default: `DEFAULT_RAFT_TIMING`. */
   readonly timing?: RaftTiming | undefined;
   /** Seeds the election jitter; different for every node, start and partition. */
@@ -168,6 +171,7 @@ export interface Installation {
 export interface RunningReplica {
   readonly membership: MembershipStatus;
   readonly restorer: Restorer;
+  readonly pause: { readonly state: PauseState };
   readonly appliedIndex: number;
   /** The timestamp of the last entry, in milliseconds since 1970. */
   readonly lastTime: number;

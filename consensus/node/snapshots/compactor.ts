@@ -13,7 +13,10 @@ import { reliesOnArchive } from './snapshot-kinds.ts';
 import { type UsableContext, usableSnapshots } from './snapshot-loading.ts';
 import { removeOlderSnapshots } from './snapshot-removal.ts';
 
-type Context = HoldContext & OutdatedContext & UsableContext & Pick<PartitionContext, 'time' | 'lock' | 'closableTimers' | 'background'>;
+type Context = HoldContext &
+  OutdatedContext &
+  UsableContext &
+  Pick<PartitionContext, 'time' | 'lock' | 'closableTimers' | 'background' | 'restoredIndex' | 'space'>;
 
 export class Compactor {
   readonly hold: FollowerHold;
@@ -26,6 +29,8 @@ export class Compactor {
   #isWaitingForRestorable = false;
   /** Whether the last run judged ages by a time before the newest entry, as a slow clock does after a restart. */
   #isWaitingForTime = false;
+  /** Whether the last run kept entries only because the partition is paused. */
+  #isWaitingForResume = false;
   #isWatchingReleases = false;
 
   constructor(context: Context, damage: Pick<KnownDamage, 'isUnrepairable'>) {
@@ -96,20 +101,27 @@ export class Compactor {
   }
 
   /**
-   * Frees space when a hold ends, the archive becomes restorable, the node learns the time or an outdated snapshot is
-   * no longer needed, even if the node takes no further snapshot.
+   * Frees space when a hold ends, the archive becomes restorable, the node learns the time, the pause ends or an
+   * outdated snapshot is no longer needed, even if the node takes no further snapshot.
    */
   async #watchReleases(): Promise<void> {
     const { closableTimers, replica, archive } = this.#context;
     this.#isWatchingReleases = true;
     try {
-      while (this.hold.isHeld || this.#isWaitingForRestorable || this.#isWaitingForTime || this.outdated.exist) {
+      while (
+        this.hold.isHeld ||
+        this.#isWaitingForRestorable ||
+        this.#isWaitingForTime ||
+        this.#isWaitingForResume ||
+        this.outdated.exist
+      ) {
         await closableTimers.wait(SNAPSHOT_CHECK_MS);
         if (closableTimers.isClosed) return;
         const isReleased = this.hold.isHeld && !this.hold.check();
         const isNowRestorable = this.#isWaitingForRestorable && archive?.progress?.isRestorable === true;
         const isTimeKnown = this.#isWaitingForTime && !this.#isTimeBehind();
-        if ((isReleased || isNowRestorable || isTimeKnown) && replica() !== undefined) await this.#compact();
+        const isResumed = this.#isWaitingForResume && this.#pauseLimit() === undefined;
+        if ((isReleased || isNowRestorable || isTimeKnown || isResumed) && replica() !== undefined) await this.#compact();
         await this.outdated.removeUnused();
       }
     } finally {
@@ -179,12 +191,32 @@ export class Compactor {
     return storageOptions.retention.keep === 'age' && time.forAge(last) < last - CLOCK_TOLERANCE_MS;
   }
 
+  /**
+   * `reconcile` and `resume` read everything that follows the restored entries, so without an archive those stay during
+   * the pause. A node that needs a compaction for its disk space or a repair is exempt.
+   */
+  #pauseLimit(): number | undefined {
+    const { partition, replica, restoredIndex, space, storage } = this.#context;
+    if (replica()?.pause.state === 'resumed' || space.isFull || storage.damage.length > 0) return undefined;
+    return restoredIndex?.(partition);
+  }
+
+  #withinPause(through: number | undefined): number | undefined {
+    const limit = this.#pauseLimit();
+    if (limit === undefined || through === undefined || through <= limit) {
+      this.#isWaitingForResume = false;
+      return through;
+    }
+    this.#isWaitingForResume = true;
+    return limit > this.#context.storage.base.index ? limit : undefined;
+  }
+
   #compactionLimit(snapshots: readonly SnapshotInfo[], lost: readonly DamagedRange[]): number | undefined {
     const { storage, archive } = this.#context;
     const through = this.#retentionLimit(snapshots, lost);
     this.#isWaitingForTime = this.#isTimeBehind();
     const progress = archive?.progress;
-    if (progress === undefined) return through;
+    if (progress === undefined) return this.#withinPause(through);
     // Only what is deleted now is verified, because the result does not last until the next compaction.
     const deletable = storage.sealedSegments().findLast(({ lastIndex }) => lastIndex <= (through ?? 0))?.lastIndex;
     this.#isWaitingForRestorable = reliesOnArchive(this.#context) && !progress.isRestorable;

@@ -9,6 +9,7 @@ import { resumeCluster } from '../../../cmd/restore/resume.ts';
 import { KubernetesApi } from '../../../cmd/shared/kubernetes-api.ts';
 import type { DevCluster, DevClusterOptions } from '../../../cmd/testkit/dev-cluster.ts';
 import { fakeKubernetes } from '../../support/kubernetes-api.ts';
+import { needs } from '../../support/prerequisites.ts';
 import {
   commandInProcess,
   commandsOf,
@@ -22,8 +23,10 @@ import {
   variablesFor,
 } from '../../support/processes.ts';
 import { connectTo, reconcile, restorePaused, saveBackup } from '../../support/reconciliation.ts';
+import { LAST_RELEASE, releasedVersion } from '../../support/released.ts';
 
 const LONG = { timeout: 300_000 };
+const RELEASED = { ...LONG, skip: needs('the release history') };
 const UNFINISHED = /NOT_READY: no partition was resumed: the reconciliation of partition \d is unfinished.*ledgerline resume --force/s;
 /** A replay stops at this use of the key `lost`, until it is excluded. */
 const OTHER = { type: 'note', key: 'lost', data: 'other' };
@@ -245,10 +248,25 @@ test("the chart's first hook records `reconciled` only once the reconciliation i
   assert.deepEqual([(await prepare()).code, await isRecorded()], [0, true]);
 });
 
-test('a compacted record is refused, as a compacted log without one is', LONG, async (context) => {
+test('retention keeps what follows the restored log until the cluster resumes', LONG, async (context) => {
+  const { old, ledger, restore } = await oldSite(context);
+  for (let count = 0; count < 40; count++) await ledger.submit({ type: 'fill', key: `fill-${count}`, data: 'x'.repeat(200_000) });
+  await old.stop();
+  const { cluster, admin, run } = await restore({ storage: { retention: 'snapshot', snapshotInterval: '256KiB' } });
+  for (let attempt = 0; attempt < 2; attempt++) {
+    const { code, err } = await run('reconcile', old.dataDirectory('n1'), '--apply', '--yes');
+    assert.equal(code, 0, err);
+    for (let count = 0; count < 2; count++) await admin.snapshots().take();
+  }
+  assert.equal((await run('resume')).code, 0);
+  await until('the log is compacted', async () => ((await ready(cluster)).partitions[0]?.nodes[0]?.storage?.firstIndex ?? 0) > 4);
+});
+
+test('a record that the last release has compacted is refused, as a compacted log without one is', RELEASED, async (context) => {
   const { backup, restore } = await oldSite(context);
+  const { main } = await releasedVersion(LAST_RELEASE);
   for (const isRecorded of [true, false]) {
-    const { cluster, admin, run } = await restore({ storage: { retention: 'snapshot' } });
+    const { cluster, admin, run } = await restore({ storage: { retention: 'snapshot' }, program: () => main });
     if (isRecorded) await reconcile(cluster, backup, '--apply');
     await until('the log is compacted', async () => {
       await Promise.all(Array.from({ length: 8 }, () => admin.submit({ type: 'fill', data: 'x'.repeat(200_000) })));

@@ -5,10 +5,13 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import { fund, startSite } from '../../support/lost-site.ts';
+import { needs } from '../../support/prerequisites.ts';
 import { commandsOf, temporaryDirectory, until } from '../../support/processes.ts';
 import { connectTo, reconcile, restorePaused, saveBackup } from '../../support/reconciliation.ts';
+import { LAST_RELEASE, releasedVersion } from '../../support/released.ts';
 
 const LONG = { timeout: 600_000 };
+const RELEASED = { ...LONG, skip: needs('the release history') };
 const APPLY = ['--apply', '--yes', '--exclude', 'none'];
 const UNFINISHED = /NOT_READY: .*partition 1 is unfinished: it needs a clean run with a source of cluster \w+ that reaches offset 3/;
 
@@ -103,8 +106,9 @@ test('a forced resume settles an unfinished run for all later clusters', LONG, a
   }
 });
 
-test('an inherited record that is compacted counts as unfinished', LONG, async (context) => {
-  const { site, first, save } = await twoClusters(context, { restored: { storage: { retention: 'snapshot' } } });
+test('an inherited record that the last release has compacted counts as unfinished', RELEASED, async (context) => {
+  const { main } = await releasedVersion(LAST_RELEASE);
+  const { site, first, save } = await twoClusters(context, { restored: { storage: { retention: 'snapshot' }, program: () => main } });
   await reconcile(site.cluster, first, ...APPLY);
   await until('the record is compacted', async () => {
     await Promise.all(Array.from({ length: 8 }, () => site.ledger.submit({ type: 'fill', data: 'x'.repeat(200_000) })));
