@@ -17,11 +17,13 @@ export interface Rewinding {
   readonly move: string;
 }
 
+export function keepsIds({ stored, isScoped }: Pick<Rewinding, 'stored' | 'isScoped'>): boolean {
+  return stored?.grant === undefined ? !isScoped : stored.changedAt === undefined && !selectsOtherKeys(stored.grant, stored.filter);
+}
+
 /** `error` has a `restoredOffset`. Throws OTHER_HISTORY unless every id stays the same. */
 export function checkKeepsIds(error: LedgerlineError, { label, partition, stored, isScoped, move }: Rewinding): void {
-  const keepsIds =
-    stored?.grant === undefined ? !isScoped : stored.changedAt === undefined && !selectsOtherKeys(stored.grant, stored.filter);
-  if (keepsIds) return;
+  if (keepsIds({ stored, isScoped })) return;
   const { offset, restoredOffset, message } = error;
   const refusal = new LedgerlineError('OTHER_HISTORY', `${label} cannot continue in partition ${partition}: ${message}`, {
     ...{ offset, restoredOffset, cause: error },

@@ -174,6 +174,7 @@ export class DeliveryRecords {
         if (unlocks || recorded?.name !== caller) await consumer.forgetCaller(one);
         else await consumer.changeCaller(one, () => ({ ...recorded, changedAt: undefined }));
       }
+      await consumer.acceptCluster(partition, cluster);
       await this.#setOrigin(records, partition, randomUUID());
       if (previous !== cluster) await recordDeparture(records, { prefix: prefixOf(this.#identity), partition }, previous);
       await records.set(activityKey(prefixOf(this.#identity)), undefined);

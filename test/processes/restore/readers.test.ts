@@ -5,7 +5,7 @@ import { cp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { pathToFileURL } from 'node:url';
-import { type ConsumeOptions, Ledgerline } from '@ledgerline/client';
+import { type ConsumeOptions, Ledgerline, type Store } from '@ledgerline/client';
 import { ancestryOf } from '@ledgerline/client/internal';
 import { memoryStore } from '@ledgerline/client/memory';
 import { postgresStore } from '@ledgerline/client/postgres';
@@ -157,6 +157,7 @@ test('readers continue up to the fork, and stop or rewind beyond it', async (con
     await context.test(`consumers in ${kind}`, { skip: skips[kind] }, async () => {
       const store = await stores[kind]();
       for (const role of roles) await checkConsumers({ old: old[role], next: next[role] }, { store, name: role, partitions: [1] });
+      await checkUnstored({ old: old.scoped, next: next.scoped }, store);
       const options = { store, name: 'all', rewind: true };
       await handledBy(old.ledger, options);
       assert.deepEqual(await handledBy(next.ledger, options), [1, ...range(FORK + 1, FORK + 10)]);
@@ -284,3 +285,43 @@ test('a cluster that 0.6.0 restored has no ancestry, and continues only unscoped
   await using after = await Ledgerline.connect(restored.cluster.url, scopedAs('auditor'));
   await assert.rejects(offsetsAfter(after, await placeOf(before, end - 1)), { code: 'OTHER_HISTORY', message: /another cluster/ });
 });
+
+/** Scoped consumers whose stored checkpoint is below the fork. Only those that went beyond it must stop. */
+async function checkUnstored({ old, next }: Record<'old' | 'next', Ledgerline>, store: Store<unknown>): Promise<void> {
+  const optionsOf = (name: string) => ({ store, name, partitions: [1], rewind: true, takeoverMs: 1_000 });
+  /** Closes a consumer while it handles this offset. If it `crashes`, the store gets no write from offset 5 on. */
+  const interrupt = async (name: string, { at, crashes }: { readonly at: number; readonly crashes: boolean }): Promise<void> => {
+    let reached = 0;
+    const failing: Store<unknown> = {
+      write: (...call) => (crashes && reached >= 5 ? Promise.reject(new Error('crashed')) : store.write(...call)),
+      read: (...call) => store.read(...call),
+      spaces: (prefix) => store.spaces(prefix),
+      drop: (space) => store.drop(space),
+      isTransient: () => true,
+    };
+    const consumer = old.consume({
+      ...{ ...optionsOf(name), store: failing, onState() {} },
+      async handle({ offset }, { signal }) {
+        reached = offset;
+        if (offset === at) await new Promise((_, reject) => signal.addEventListener('abort', reject));
+      },
+    });
+    await until(`${name} has reached offset ${at}`, () => reached === at);
+    await consumer.close().catch(() => {});
+  };
+  await interrupt('behind', { at: FORK, crashes: false });
+  assert.deepEqual(await handledBy(next, optionsOf('behind')), range(FORK, FORK + 10));
+
+  await interrupt('in_flight', { at: FORK + 1, crashes: false });
+  await interrupt('crashed', { at: END, crashes: true });
+  // An orderly run that has not caught up does not prove how far the crashed one came.
+  await interrupt('crashed', { at: 6, crashes: false });
+  for (const [name, offset] of Object.entries({ in_flight: FORK + 1, crashed: 6 })) {
+    const refusal = { ...LOST, hint: new RegExp(`gets a new id.*partition: 1, offset: ${offset} `) };
+    await assert.rejects(handledBy(next, optionsOf(name)), refusal);
+    const stopped = next.consume({ ...optionsOf(name), handle: () => assert.fail() });
+    await assert.rejects(stopped.ended, refusal);
+    await stopped.moveTo({ partition: 1, offset });
+    assert.deepEqual(await handledBy(next, optionsOf(name)), range(offset, FORK + 10));
+  }
+}

@@ -237,6 +237,36 @@ describe('a webhook on a cluster', { skip: needs('PostgreSQL') }, () => {
     assert.deepEqual([receiver.offsets[0], receiver.offsets.length], [first, last - first + 1]);
   });
 
+  test('a scoped webhook that crashed before a restore stops, although the restore has its checkpoint', async () => {
+    const old = await startSite();
+    await openShop(old.admin);
+    await old.admin.accounts().grant({ key: 'grant', ...SHOP });
+    const kept = await pay(old.cards, 'kept');
+    const [crashed, stopped] = [await webhook('crashed'), await webhook('stopped')];
+    const flagsIn = ({ as }: typeof old) => `${as('shop')} --partition 1 --rewind`;
+    for (const one of [crashed, stopped]) {
+      const instance = one.spawn(flagsIn(old));
+      await until('the checkpoint is stored', async () =>
+        (await one.status(...old.as('shop').split(' '))).out.includes(`next offset ${kept + 1}`),
+      );
+      instance.kill(one === crashed ? 'SIGKILL' : 'SIGTERM');
+      await instance.exits(one === crashed ? null : 0);
+    }
+    const backup = join(crashed.directory, 'backup');
+    await commandsOf(old.cluster).json('backup', 'save', backup);
+    const next = await startSite(backup);
+    const later = await pay(next.cards, 'later');
+    await crashed.run(flagsIn(next)).exits(1, /interrupted before a restore/);
+    await crashed.followHint(await crashed.run(flagsIn(next)).exits(1, new RegExp(`gets a new id.*--offset ${kept + 1}\\b`)));
+    for (const { run, receiver } of [crashed, stopped]) {
+      const instance = run(flagsIn(next));
+      await receiver.receives(later);
+      await instance.stop();
+      const types = receiver.deliveries.slice(2).map(({ event }) => event.type);
+      assert.deepEqual(types, ['log.rewound', 'transaction.committed']);
+    }
+  });
+
   test("the examples apply another party's payment once, although a restore changes its id", { skip: needs('Python') }, async () => {
     const [old, db, [port]] = [await startSite(), await MirrorDatabase.create(postgres), await freePorts(1)];
     await openShop(old.admin);

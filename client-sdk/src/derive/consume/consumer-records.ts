@@ -7,6 +7,7 @@
 //   consumer/NAME/lost/ID/P/OFFSET a dead letter that the restore into cluster ID has lost; it is never read
 //   consumer/NAME/caller/P         see caller-records.ts
 //   consumer/NAME/filters/P        see filter-history.ts
+//   consumer/NAME/reach/P          see reach.ts
 //
 // A checkpoint advances by compare-and-set, so an instance that has lost the lease cannot move it back. `ahead` only
 // avoids redeliveries. Earlier releases update neither it nor `bound`, so each is valid only with the checkpoint
@@ -20,6 +21,7 @@ import type { VisibleParts } from '../../read/scoped-transaction.ts';
 import { type CallerRecord, type CallerRecords, callerKey, changeCaller, listCallers } from '../caller-records.ts';
 import { leaseRecordKey, SDK_SPACE } from '../lease.ts';
 import { type ConsumerFilter, decodeEntries, encodeEntries, type FilterEntry, rewoundTo } from './filter-history.ts';
+import { decodeReach, encodeReach, lastOffsetOf, type Reach } from './reach.ts';
 
 /** More dead letters than this mean that the handler itself is broken. */
 const DEAD_LETTERS_MAX = 1_000;
@@ -204,6 +206,35 @@ export class ConsumerRecords {
     });
   }
 
+  reach(partition: number): Promise<Reach | undefined> {
+    return this.#write(async (records) => decodeReach(await records.get(this.#reachKey(partition))));
+  }
+
+  /** Call it before the first handler. Returns the last offset that earlier runs in that cluster may have handled. */
+  beginRun(partition: number, run: Omit<Reach, 'through'>): Promise<number> {
+    return this.#write(async (records) => {
+      const earlier = decodeReach(await records.get(this.#reachKey(partition)));
+      await records.set(this.#reachKey(partition), encodeReach(run));
+      return earlier?.cluster === run.cluster ? lastOffsetOf(earlier) : 0;
+    });
+  }
+
+  /** Changes nothing if another run has begun since. */
+  endRun(partition: number, reach: Reach): Promise<void> {
+    return this.#write(async (records) => {
+      const stored = decodeReach(await records.get(this.#reachKey(partition)));
+      if (stored?.run === reach.run) await records.set(this.#reachKey(partition), encodeReach(reach));
+    });
+  }
+
+  /** Part of a move in `cluster`, with which the operator accounts for what was handled in any other. */
+  acceptCluster(partition: number, cluster: string): Promise<void> {
+    return this.#write(async (records) => {
+      const stored = decodeReach(await records.get(this.#reachKey(partition)));
+      if (stored !== undefined && stored.cluster !== cluster) await records.set(this.#reachKey(partition), undefined);
+    });
+  }
+
   filters(partition: number): Promise<readonly FilterEntry[]> {
     return this.#write(async (records) => decodeEntries(await records.get(this.#filtersKey(partition)), Date.now()));
   }
@@ -251,6 +282,10 @@ export class ConsumerRecords {
 
   #filtersKey(partition: number): string {
     return `${this.#prefix}/filters/${partition}`;
+  }
+
+  #reachKey(partition: number): string {
+    return `${this.#prefix}/reach/${partition}`;
   }
 
   #boundKey(partition: number): string {

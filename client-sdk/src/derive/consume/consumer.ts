@@ -1,6 +1,7 @@
 // A consumer: the instance that holds the lease consumes all partitions concurrently, until it is closed, loses the
 // lease or stops. This file implements the public methods, and decides where each partition starts.
 
+import { randomUUID } from 'node:crypto';
 import { setMaxListeners } from 'node:events';
 import type { CallOptions, CommittedTransaction, ReadOptions } from '../../api/api.ts';
 import type { ConsumeOptions, Consumer, DeadLetter, FollowState, FollowStatus } from '../../api/api-derive.ts';
@@ -14,7 +15,7 @@ import { isOfCluster, parseCursor } from '../../input/cursor.ts';
 import { wildcardsInFilter } from '../../input/literal-wildcards.ts';
 import { checkOffset, checkPartition } from '../../input/transaction-input.ts';
 import { checkOptionNames } from '../../input/unknown-options.ts';
-import { checkOffsetInLineage, divergedAt, lineageFor } from '../../read/ancestry.ts';
+import { checkOffsetInLineage, divergedAt, forkOf, lineageFor } from '../../read/ancestry.ts';
 import { positionId, transactionId } from '../../read/committed-transaction.ts';
 import type { LedgerReader } from '../../read/ledger-reader.ts';
 import { checkCanMatch, isUnmatchable } from '../../read/literal-names.ts';
@@ -22,7 +23,7 @@ import { readPosition } from '../../read/read-position.ts';
 import { checkStillVisible, idempotencyKeyOf, withTags } from '../../read/scoped-transaction.ts';
 import { CallerCheck, type RightsAt } from '../caller-check.ts';
 import { withRightsChanges } from '../caller-records.ts';
-import { checkKeepsIds, wouldChangeIds } from '../changing-ids.ts';
+import { checkKeepsIds, keepsIds, wouldChangeIds } from '../changing-ids.ts';
 import { findOutage } from '../cluster-probe.ts';
 import { conditionsOf, STORE_HINT } from '../follow-options.ts';
 import type { LogWorker } from '../graceful-close.ts';
@@ -48,11 +49,14 @@ import { FilterCatchUp } from './filter-catch-up.ts';
 import { type Attempt, handlerOf } from './handler-calls.ts';
 import { InstanceStart } from './instance-start.ts';
 import { deadLetterOf, PartitionConsumer, pauseMs } from './partition-consumer.ts';
+import { lastOffsetOf } from './reach.ts';
 
 /** The default deadline of `status`. */
 const STATUS_MS = 10_000;
 /** The timeout for the second read of a dead letter's transaction. */
 const DETAILS_MS = 10_000;
+/** The longest wait to record the end of a run. Without that record, the run counts as crashed. */
+const END_RUN_MS = 2_000;
 
 /** The client methods that a consumer uses. */
 export type ConsumedLedger = Pick<LedgerReader, 'tail' | 'get' | 'committedOffset' | 'partitions' | 'cluster'>;
@@ -208,6 +212,7 @@ export class LogConsumer implements Consumer {
       const isValid = ({ through }: Ahead) =>
         isSameCaller && !isOffsetOnly(through) && isOfCluster(parseCursor(through), this.#ledger.cluster);
       await records.reset(number, String(before), isValid, this.#ledger.cluster);
+      await records.acceptCluster(number, this.#ledger.cluster);
       // The recorded caller keeps its checkpoint, or another one could adopt it as soon as the lease is revoked.
       if (rights !== undefined && caller?.name === rights.name)
         await records.changeCaller(number, () => ({ ...rights, filter: caller.filter }));
@@ -346,19 +351,21 @@ export class LogConsumer implements Consumer {
           const stored = await this.#loadCheckpoint(partition, signal);
           position = stored.position;
           await this.#checkBinding(partition, position);
+          await this.#checkReach(partition, position);
           return this.#takeOver(partition, stored, signal);
         });
         if (start === undefined || signal.aborted) return;
         // Reading the checkpoint may have needed retries.
         onState({ kind: 'catching-up' });
-        await new PartitionConsumer({
+        const consumer = new PartitionConsumer({
           ...shared,
           ...start,
           partition,
           recordRights: (at) => this.#recordRights(at),
           onState,
           signal,
-        }).run();
+        });
+        await (this.#isScoped() ? this.#runWithReach(partition, consumer, signal) : consumer.run());
       } catch (error) {
         const fork = LedgerlineError.is(error) ? error.restoredOffset : undefined;
         if (LedgerlineError.is(error) && fork !== undefined && position !== undefined)
@@ -382,6 +389,32 @@ export class LogConsumer implements Consumer {
     if (!needsBinding(position)) return;
     const cluster = await this.#records.bind(partition, { position, cluster: this.#ledger.cluster });
     await checkOffsetInLineage(this.#ledger, { cluster, partition, offset: offsetOf(position) });
+  }
+
+  /** Rejects with OTHER_HISTORY if a handler may have passed the fork of a restore, although the checkpoint has not. */
+  async #checkReach(partition: number, position: ConsumerPosition): Promise<void> {
+    const reach = this.#isScoped() ? await this.#records.reach(partition) : undefined;
+    if (reach === undefined || reach.cluster === this.#ledger.cluster) return;
+    const handled = { cluster: reach.cluster, partition, offset: offsetOf(position) };
+    const fork = forkOf(handled, await lineageFor(this.#ledger, handled))?.offset;
+    // The tail checks a checkpoint beyond the fork.
+    if (fork === undefined || handled.offset > fork || lastOffsetOf(reach) <= fork) return;
+    if (keepsIds({ stored: (await this.#records.callers()).get(partition), isScoped: true })) return;
+    const message = `it was interrupted before a restore up to offset ${fork}, and may have handled later offsets that its checkpoint lacks`;
+    throw new LedgerlineError('OTHER_HISTORY', message, { offset: handled.offset, restoredOffset: fork });
+  }
+
+  async #runWithReach(partition: number, consumer: PartitionConsumer, signal: AbortSignal): Promise<void> {
+    const run = { cluster: this.#ledger.cluster, run: randomUUID() };
+    const earlier = await this.#retrying(partition, signal, () => this.#records.beginRun(partition, run));
+    if (earlier === undefined) return;
+    try {
+      await consumer.run();
+    } finally {
+      const through = consumer.reachAfter(earlier);
+      const end = () => this.#records.endRun(partition, { ...run, through }).catch(() => {});
+      if (Number.isFinite(through)) await within(end, { timeoutMs: END_RUN_MS });
+    }
   }
 
   /** Records the filter and the rights of this lease holder. Returns those rights, and the checkpoint to start at. */

@@ -124,6 +124,11 @@ export class PartitionConsumer {
     if (this.#failure !== undefined) throw this.#failure.error;
   }
 
+  /** The highest offset at which a handler may have been called, given that of the earlier runs. */
+  reachAfter(earlier: number): number {
+    return Math.max(offsetOf(this.#pending.read), this.#state.hasCaughtUp ? 0 : earlier);
+  }
+
   #end(reason?: unknown): void {
     this.#closing.abort(reason);
     this.#finished.notifyAll();

@@ -20,10 +20,16 @@ export class PartitionState {
   #target: number | undefined;
   #state: FollowState = CATCHING_UP;
   #unstoredDeadLetters = 0;
+  #hasCaughtUp = false;
 
   constructor(pending: Pending, onState: (state: FollowState) => void) {
     this.#pending = pending;
     this.#onState = onState;
+  }
+
+  /** Whether the partition has been live. */
+  get hasCaughtUp(): boolean {
+    return this.#hasCaughtUp;
   }
 
   onTail(state: TailState): void {
@@ -66,6 +72,7 @@ export class PartitionState {
   #update(): void {
     const isCaughtUp = this.#target !== undefined && this.#target < (this.#pending.oldestOffset ?? Number.POSITIVE_INFINITY);
     const isLive = isCaughtUp && (this.#state === LIVE || this.#unstoredDeadLetters === 0);
+    this.#hasCaughtUp ||= isLive;
     const working = isLive ? LIVE : CATCHING_UP;
     const state = this.#retried.size > 0 ? this.#failure : working;
     if (state === this.#state) return;

@@ -1,11 +1,13 @@
 // The stored form of a publisher's origin, and when its generation changes.
 import assert from 'node:assert/strict';
+import { readFile } from 'node:fs/promises';
 import { test } from 'node:test';
 import { memoryStore } from '@ledgerline/client/memory';
 import { Activity } from '../../../../../cmd/feeds/delivery/delivery-activity.ts';
 import { type DeliveryKind, PUBLISHER, WEBHOOK } from '../../../../../cmd/feeds/delivery/delivery-kind.ts';
+import { consumerRecords } from '../../../../../cmd/feeds/delivery/delivery-records.ts';
 import { DeliveryRecords } from '../../../../../cmd/feeds/delivery/fenced-records.ts';
-import { readLoss, writeLoss } from '../../../../../cmd/feeds/delivery/stream-losses.ts';
+import { readLoss, readSequence, writeLoss, writeSequence } from '../../../../../cmd/feeds/delivery/stream-losses.ts';
 
 const SELECTION = { filters: ['--partition', '1'], partitions: [1] };
 /** Streams keep it in their messages, so every later version must derive the same. */
@@ -78,4 +80,42 @@ test('a loss of the stream outlasts a rewind, which replays nothing before the f
   assert.deepEqual(await shown(), loss);
   await restored.move(1, 3, '');
   assert.equal(await shown(), undefined);
+});
+
+test('the records of a loss, a sequence and a reach are written and read as in their fixture', async () => {
+  const fixture: Record<string, string> = JSON.parse(await readFile('test/fixtures/feed-records-1/records.json', 'utf8'));
+  const name = { kind: PUBLISHER, name: 'events' };
+  const loss = { sequence: 3, detectedAt: '2027-01-05T09:30:00.000Z', isBlocking: true as const };
+  const [destination, reach] = ['the stream LEDGER', { cluster: 'c1', run: 'r1', through: 95 }];
+  const { database, stored } = await started(PUBLISHER, 90);
+  await database.store.write(PUBLISHER.space, async (_, records) => {
+    await writeLoss(records, name, { ...loss, isWitnessed: true });
+    await writeSequence(records, name, { destination, sequence: 12 });
+    await consumerRecords(records, name).beginRun(1, { cluster: 'c1', run: 'r1' });
+    await consumerRecords(records, name).endRun(1, reach);
+  });
+  assert.deepEqual(await stored(), fixture);
+  const read = await memoryStore().write(PUBLISHER.space, async (_, records) => {
+    for (const [key, text] of Object.entries(fixture)) await records.set(key, text);
+    return [
+      await readLoss(records, name, 1),
+      await readSequence(records, name, destination),
+      await consumerRecords(records, name).reach(1),
+    ];
+  });
+  assert.deepEqual(read, [loss, 12, reach]);
+});
+
+test('only the latest run ends the reach, and only a move in another cluster discards it', async () => {
+  const { database, records } = await started(PUBLISHER, 90);
+  const name = { kind: PUBLISHER, name: 'events' };
+  const use = <T>(run: (consumer: ReturnType<typeof consumerRecords>) => Promise<T>) =>
+    database.store.write(PUBLISHER.space, (_, stored) => run(consumerRecords(stored, name)));
+  for (const [run, earlier] of Object.entries({ r1: 0, r2: Number.POSITIVE_INFINITY }))
+    assert.equal(await use((consumer) => consumer.beginRun(1, { cluster: 'c1', run })), earlier);
+  await use((consumer) => consumer.endRun(1, { cluster: 'c1', run: 'r1', through: 95 }));
+  await records.move(1, 91, '');
+  assert.deepEqual(await use((consumer) => consumer.reach(1)), { cluster: 'c1', run: 'r2' });
+  await new DeliveryRecords(database, { ...name, cluster: 'c2', moveCommand: () => 'move' }).move(1, 91, '');
+  assert.equal(await use((consumer) => consumer.reach(1)), undefined);
 });
