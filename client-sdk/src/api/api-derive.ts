@@ -134,9 +134,14 @@ export interface ViewOptions<Db, Transaction = CommittedTransaction> extends Fol
   /**
    * Upserts keys of the cluster's state into the tables. If the start of the log is neither retained nor archived, the
    * view is initialized from the state instead. Without this function, the view stops with COMPACTED in that case.
-   * The state has no accounts, so a view that selects account operations or reads `legs` stops with INVALID.
+   * The state has no accounts, so the view stops with INVALID if the partition has any, unless it ignores them.
    */
   readonly applyState?: ((changes: readonly StateChange[], db: Db) => void | Promise<void>) | undefined;
+  /**
+   * Declares that the tables depend only on deltas, and not on legs, holds or accounts. The view can then start from
+   * `applyState` in a partition that has accounts. Default: false.
+   */
+  readonly ignoresAccounts?: boolean | undefined;
   /**
    * What happens when `apply` throws. `stop`, the default: the view stops at that transaction, and reads reject with
    * the error. `dead-letter`: the transaction is recorded in `view.deadLetters()`, and the view continues. `set aside`

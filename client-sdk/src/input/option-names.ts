@@ -113,7 +113,7 @@ export const OPTION_NAMES = {
   'accounts.transaction': partitionCall,
   'accounts.grants': partitionCall,
 
-  view: namesOf<derive.ViewOptions<unknown>>()(...FOLLOW, 'clear', 'apply', 'applyState'),
+  view: namesOf<derive.ViewOptions<unknown>>()(...FOLLOW, 'clear', 'apply', 'applyState', 'ignoresAccounts'),
   'view.read': namesOf<derive.ViewReadOptions>()(...CALL, 'after'),
   'view.rebuild': namesOf<derive.RebuildOptions>()(...CALL, 'restart', 'onProgress'),
   'view.status': call,

@@ -1,7 +1,6 @@
 // Decides whether a value of a filter or a grant that looks like a mistake is meant literally. It is if an account or a
 // recent transaction has that name in any partition, because a reader may follow partitions that lack it.
 import type { CallOptions } from '../api/api.ts';
-import type { AccountReads } from '../api/api-account-reads.ts';
 import type { TailFilter, TailOptions } from '../api/api-tail.ts';
 import { invalid, isOutOfScope, LedgerlineError } from '../api/errors.ts';
 import type { DoubtfulValue } from '../input/literal-wildcards.ts';
@@ -16,9 +15,7 @@ const UNMATCHABLE = Symbol.for('ledgerline.unmatchable');
 /** An internal option of a tail, whose filter is then not checked for mistakes. */
 export const UNCHECKED_FILTER = Symbol('unchecked filter');
 
-type NamedLedger = Pick<LedgerReader, 'partitions' | 'tail' | 'committedOffset'> & {
-  accounts(options: { readonly partition: number }): Pick<AccountReads, 'get' | 'list'>;
-};
+type NamedLedger = Pick<LedgerReader, 'partitions' | 'tail' | 'committedOffset' | 'accounts'>;
 
 interface Search extends CallOptions {
   /** It is searched first. A scoped caller must have a grant there. */

@@ -38,7 +38,7 @@ import {
   setFailure,
   setProgress,
 } from './records.ts';
-import { isStartCompacted, stateSteps } from './state-steps.ts';
+import { hasAccounts, isStartCompacted, stateSteps } from './state-steps.ts';
 import { storedFilter } from './stored-filter.ts';
 import type { ViewPlan } from './view-plan.ts';
 
@@ -247,8 +247,8 @@ export class Build<Db> {
     )
       progress = { kind: 'state', from: '' };
     if (progress === undefined || progress.kind === 'log') return;
-    if (plan.needsLegs) {
-      const message = `${label} follows accounts or reads \`legs\`, which \`applyState\` cannot load, so it lacks the compacted legs of partition ${partition}. Archive the log, and remove \`applyState\``;
+    if (!plan.ignoresAccounts && (await hasAccounts(ledger, partition, signal))) {
+      const message = `${label} would lack the compacted legs of partition ${partition}, which \`applyState\` cannot load. Archive the log, and remove \`applyState\`. If the view uses only deltas, set \`ignoresAccounts: true\``;
       throw invalid(message);
     }
     for await (const { changes, next, offset, size } of stateSteps(ledger, partition, progress, {

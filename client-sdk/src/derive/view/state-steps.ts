@@ -5,6 +5,7 @@
 import { latin1 } from '../../../protocol/wire.ts';
 import type { Delta } from '../../api/api.ts';
 import type { StateChange } from '../../api/api-derive.ts';
+import { LedgerlineError } from '../../api/errors.ts';
 import type { LedgerReader } from '../../read/ledger-reader.ts';
 import { readPosition } from '../../read/read-position.ts';
 import { checkUnscoped } from '../../read/scoped-transaction.ts';
@@ -31,6 +32,17 @@ interface StepOptions {
 /** Whether the first offset of the log was compacted. */
 export async function isStartCompacted(ledger: StateLedger, partition: number, signal: AbortSignal): Promise<boolean> {
   return (await readPosition(ledger, 1, { partition, signal })).isCompacted === true;
+}
+
+/** Accounts are never deleted, so without one the compacted log had no legs. */
+export async function hasAccounts(ledger: Pick<LedgerReader, 'accounts'>, partition: number, signal: AbortSignal): Promise<boolean> {
+  try {
+    for await (const _ of ledger.accounts({ partition }).list({ limit: 1, signal })) return true;
+  } catch (error) {
+    // Cluster format 1 has no accounts.
+    if (!LedgerlineError.is(error) || error.code !== 'NOT_FINALIZED') throw error;
+  }
+  return false;
 }
 
 /** Yields the steps from `progress` until the tables are consistent. */

@@ -84,6 +84,7 @@ function sumsIn(store: Store<Table>, random: Random): ViewOptions<Table> {
       if (random.chance(0.02)) throw new ConnectionLost('lost in the middle');
       db.set(numberOf(partition), offset);
     },
+    ignoresAccounts: true,
     applyState: (changes, db) => {
       for (const { key, value } of changes) db.set(Buffer.from(key).toString(), Number(Buffer.from(value ?? '').toString()));
     },

@@ -2,13 +2,27 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { isDeepStrictEqual } from 'node:util';
-import { type FollowState, Ledgerline, StoppedError, type Store, type View, type ViewOptions } from '@ledgerline/client';
+import {
+  type CommittedTransaction,
+  type FollowState,
+  Ledgerline,
+  StoppedError,
+  type Store,
+  type View,
+  type ViewOptions,
+} from '@ledgerline/client';
 import { type MemoryTable, memoryStore } from '@ledgerline/client/memory';
+import type { WireAccountState } from '#protocol';
 import { FakeCluster } from '../../../support/fake-server.ts';
 import { eachWithCluster, type SdkWorld } from '../../../support/sdk-world.ts';
 import { until } from '../../../support/until.ts';
 
 type Table = MemoryTable<string>;
+
+const SHOP: WireAccountState = {
+  ...{ id: 'shop', asset: 'E', debits: 0n, credits: 3n, heldDebits: 0n, heldCredits: 0n },
+  ...{ min: 0n, max: null, status: 'open', metadata: '' },
+};
 
 /** A view of the log's puts and deletes that also counts the applied transactions. */
 const BALANCES = {
@@ -292,8 +306,11 @@ describe('a view', () => {
       else db.set(textOf(key), textOf(value));
     }
   };
-  const compactTo = (offset: number): void => {
-    for (const node of world.cluster.nodes.values()) node.firstOffset = offset;
+  const compactTo = (offset: number, accounts: readonly WireAccountState[] = []): void => {
+    for (const node of world.cluster.nodes.values()) {
+      node.firstOffset = offset;
+      node.accountScanScript = () => [{ kind: 'part', offset, accounts, holds: [], totals: [], children: [], isLast: true, final: false }];
+    }
   };
 
   test('starts from the state if the log is compacted, and is exact under concurrent writes', async () => {
@@ -350,14 +367,17 @@ describe('a view', () => {
     await assert.rejects(view.read(rowsOf), { code: 'COMPACTED', offset: 4 });
   });
 
-  test('that needs legs does not start from the state', async () => {
+  test('starts from the state of a partition with accounts only if it ignores them', async () => {
     for (const key of ['a', 'b', 'c', 'd']) await put(key, '1');
-    compactTo(4);
-    const apply: typeof BALANCES.apply = ({ legs = [] }, db) => void db.set('count', String(legs.length));
-    for (const options of [{ accounts: ['shop'] }, { types: ['ledgerline.account.transfer'] }, { apply }]) {
+    compactTo(4, [SHOP]);
+    const countOf = ({ legs = [] }: CommittedTransaction) => String(legs.length);
+    const apply: typeof BALANCES.apply = (transaction, db) => void db.set('count', countOf(transaction));
+    for (const options of [{ accounts: ['shop'] }, { types: ['ledgerline.account.transfer'] }, { types: ['sale'], apply }, { apply }]) {
       await using view = open(memoryStore<string>(), { ...options, applyState() {}, onState() {} });
-      await assert.rejects(view.read(rowsOf), { code: 'INVALID', message: /compacted legs/ });
+      await assert.rejects(view.read(rowsOf), { code: 'INVALID', message: /compacted legs.*ignoresAccounts/ });
     }
+    await using view = open(memoryStore<string>(), { applyState, ignoresAccounts: true });
+    assert.deepEqual(await view.read(rowsOf), { a: '1', b: '1', c: '1', d: '1', applied: '0' });
   });
 
   test('is rebuilt from the state when the log is compacted past its checkpoint', async () => {
