@@ -163,7 +163,7 @@ func (b *backend) token(ctx context.Context) (string, error) {
 	}
 	token, err := cleanToken(strings.TrimPrefix(string(content), "\ufeff"))
 	if err != nil || token == "" {
-		return "", fmt.Errorf("%s must contain one token in ASCII", b.config.TokenFile)
+		return "", fmt.Errorf("%s must contain one token in ASCII, saved as UTF-8", b.config.TokenFile)
 	}
 	return token, nil
 }

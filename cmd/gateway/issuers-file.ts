@@ -1,14 +1,14 @@
 // Reads and checks the issuers file, which docs/operating/sign-in.md specifies.
-import { readFile } from 'node:fs/promises';
+
 import { dirname } from 'node:path';
 import { decodeJwt } from 'jose';
 import { parseDocument } from 'yaml';
 import * as z from 'zod';
 import { messageOf } from '../../consensus/vocabulary/message-of.ts';
+import { readTextFile } from '../../log/disk/text-file.ts';
 import { CALLER_ROLES } from '../../rpc/roles.ts';
 import { CommandError } from '../shared/exit.ts';
 import { pathOf } from '../shared/paths.ts';
-import { decodeText } from '../shared/text-encoding.ts';
 import { type Claims, type IssuerRules, isMapping, matches, nameFault, namesClient } from './issuer-rules.ts';
 import { isSecureUrl, type KeySource } from './key-fetch.ts';
 
@@ -50,7 +50,7 @@ type IssuerEntry = z.infer<typeof Entry> & { readonly label: string };
 /** Throws a `CommandError`. */
 export async function readIssuersText(file: string): Promise<string> {
   try {
-    return await decodeText(await readFile(file));
+    return await readTextFile(file);
   } catch (cause) {
     throw issuersError(file, `cannot be read: ${messageOf(cause)}`);
   }
@@ -82,7 +82,7 @@ export async function loadIssuers(text: string, file: string): Promise<IssuerSet
       if (keys[name] === undefined) continue;
       try {
         keys[name] = pathOf(keys[name], dirname(file));
-        const content = await decodeText(await readFile(keys[name]));
+        const content = await readTextFile(keys[name]);
         if (name === 'tokenFile') issuer ??= decodeJwt(content.trim()).iss;
       } catch (cause) {
         throw issuersError(file, `${entry.label}.keys.${name}: ${messageOf(cause)}`);

@@ -1,10 +1,10 @@
 // Obtains the key set of an issuer from its configured source. No part of a caller's token selects a URL.
-import { readFile } from 'node:fs/promises';
+
 import http, { type IncomingMessage } from 'node:http';
 import https from 'node:https';
 import { isLoopbackHostname } from '../../consensus/vocabulary/loopback.ts';
 import { messageOf } from '../../consensus/vocabulary/message-of.ts';
-import { decodeText } from '../shared/text-encoding.ts';
+import { readTextFile } from '../../log/disk/text-file.ts';
 import { quoted } from './authentication-errors.ts';
 import { type Claims, isMapping } from './issuer-rules.ts';
 
@@ -62,7 +62,7 @@ async function getJson(url: URL, { caFile, tokenFile }: KeySource, signal: Abort
     'user-agent': 'ledgerline-gateway',
     ...(tokenFile === undefined ? {} : { authorization: `Bearer ${await textOf(tokenFile)}` }),
   };
-  const options = { headers, signal, agent: false, ca: caFile && (await readFile(caFile)) };
+  const options = { headers, signal, agent: false, ca: caFile && (await readTextFile(caFile)) };
   const response = await new Promise<IncomingMessage>((resolve, reject) => {
     const request = (url.protocol === 'https:' ? https : http).get(url, options, resolve);
     request.on('error', reject).on('close', () => reject(new Error('the connection closed without a response')));
@@ -83,7 +83,7 @@ async function getJson(url: URL, { caFile, tokenFile }: KeySource, signal: Abort
 }
 
 async function textOf(file: string): Promise<string> {
-  return (await decodeText(await readFile(file))).trim();
+  return (await readTextFile(file)).trim();
 }
 
 function parseJson(text: string): Claims {

@@ -1,12 +1,12 @@
 // The format of the tokens file: one line per token, with its name, role, SHA-256 hash and creation time. A token has
 // 256 random bits, so a fast hash without a salt is enough. token-edits.ts writes the file.
+
 import { hash, randomBytes } from 'node:crypto';
-import { readFile } from 'node:fs/promises';
 import { messageOf } from '../../consensus/vocabulary/message-of.ts';
+import { readTextFile } from '../../log/disk/text-file.ts';
 import type { CallerRole } from '../../rpc/http/api-context.ts';
 import { CALLER_ROLES } from '../../rpc/roles.ts';
 import { CommandError } from '../shared/exit.ts';
-import { decodeText } from '../shared/text-encoding.ts';
 
 export const TOKEN_NAME = /^[A-Za-z0-9][\w.@-]{0,63}$/;
 /** Finds tokens in text, even truncated ones. A token's prefix also lets secret scanners recognize it. */
@@ -60,9 +60,9 @@ export async function readTokenFile(file: string): Promise<TokenFile> {
 
 export async function readTokensText(file: string): Promise<string> {
   try {
-    return await decodeText(await readFile(file));
+    return await readTextFile(file);
   } catch (cause) {
-    const hint = 'check the path and its permissions, or create the file with `ledgerline gateway token create`';
+    const hint = 'check the path, its permissions and its encoding, or create the file with `ledgerline gateway token create`';
     throw tokensError(`${file} cannot be read: ${messageOf(cause)}`, hint, cause);
   }
 }

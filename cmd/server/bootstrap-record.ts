@@ -1,16 +1,17 @@
 // The bootstrap record: a file or a ConfigMap outside the data directory, which shows that a ledger has existed even
 // after all of its disks are lost. This module stores it, and record-guard.ts enforces it. See log/FORMAT.md.
-import { readFile, stat } from 'node:fs/promises';
+
+import { stat } from 'node:fs/promises';
 import { basename, dirname, isAbsolute } from 'node:path';
 import * as z from 'zod';
 import { nodeDisk } from '../../log/disk/node-disk.ts';
 import { removeIfExists, TEMPORARY_SUFFIX, writeSmallFile } from '../../log/disk/small-file.ts';
+import { readTextFile } from '../../log/disk/text-file.ts';
 import { unless } from '../../log/format/errors.ts';
 import { isSystemFile } from '../../log/format/system-files.ts';
 import { CommandError, usageError } from '../shared/exit.ts';
 import { KubernetesApi, KubernetesError } from '../shared/kubernetes-api.ts';
 import { dataDirectoryOf } from '../shared/output-paths.ts';
-import { decodeText } from '../shared/text-encoding.ts';
 import { type BootstrapRecord, recordOf } from './record-state.ts';
 
 export const RECORD_LABELS = { 'app.kubernetes.io/part-of': 'ledgerline', 'app.kubernetes.io/component': 'bootstrap-record' };
@@ -100,8 +101,8 @@ function fileRecord(path: string): RecordStore {
   const read = async (): Promise<BootstrapRecord> => {
     // A missing directory may be an unmounted volume.
     await stat(dirname(path));
-    const bytes = await unless('ENOENT', readFile(path));
-    return bytes === undefined ? recordOf({ state: 'new' }) : parseRecord(await decodeText(bytes), path);
+    const text = await unless('ENOENT', readTextFile(path));
+    return text === undefined ? recordOf({ state: 'new' }) : parseRecord(text, path);
   };
   return {
     kind: 'file',

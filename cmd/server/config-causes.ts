@@ -45,7 +45,7 @@ export function lookalikesIn(text: string, file: string): string[] {
 /** Calls `causesOf` with each line, without its comment. */
 function firstOccurrences(text: string, file: string, causesOf: (content: string) => string[]): string[] {
   const firstLines = new Map<string, number>();
-  const lines = text.replace(/^\ufeff/, '').split('\n');
+  const lines = text.split('\n');
   for (const [at, line] of lines.entries()) {
     const commentAt = line.replace(QUOTED, (quoted) => '_'.repeat(quoted.length)).search(/(?:^|[ \t])#/);
     for (const cause of causesOf(commentAt < 0 ? line : line.slice(0, commentAt)))

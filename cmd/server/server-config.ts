@@ -2,10 +2,8 @@
 // override individual keys. Every error names the file, the key and the expected value. Whether the values match the
 // node's cluster is checked later, at startup.
 
-import { isUtf8 } from 'node:buffer';
 import { existsSync } from 'node:fs';
-import { readFile } from 'node:fs/promises';
-import { dirname } from 'node:path';
+import { dirname, join } from 'node:path';
 import type { TlsOptions } from '@ledgerline/client';
 import type * as z from 'zod';
 import type { StorageOptions } from '../../consensus/ports/storage-options.ts';
@@ -14,6 +12,7 @@ import { messageOf } from '../../consensus/vocabulary/message-of.ts';
 import type { ClusterLimits, NodeId } from '../../consensus/vocabulary/types.ts';
 import { parseArchiveUrl } from '../../log/archive/stores/archive-url.ts';
 import { nodeDisk } from '../../log/disk/node-disk.ts';
+import { readTextFile } from '../../log/disk/text-file.ts';
 import { hasCode } from '../../log/format/errors.ts';
 import { IDENTITY_FILE, loadIdentity } from '../../log/identity/identity-file.ts';
 import { KEY_INDEX_DIRECTORY, STATE_DIRECTORY } from '../../log/level/directories.ts';
@@ -23,7 +22,6 @@ import { CommandError } from '../shared/exit.ts';
 import { dataDirectoryOf } from '../shared/output-paths.ts';
 import { pathOf } from '../shared/paths.ts';
 import { RETIRED_NODE_KEYS, removeRetiredKeys } from '../shared/retired-names.ts';
-import { decodeText } from '../shared/text-encoding.ts';
 import { type ArchiveConfig, archiveConfigOf, type HistoryConfig, historyConfigOf, logSizingOf } from './archive/archive-config.ts';
 import { causesIn } from './config-causes.ts';
 import { configError, issueText, parseDocument } from './config-document.ts';
@@ -105,25 +103,26 @@ export interface ServerConfig {
   readonly notices?: readonly string[];
 }
 
+const NON_ASCII = /[\u0080-\uffff]/g;
+
 /**
  * Reads, merges and validates a configuration. Throws a `CommandError` with the file, key and expected value. A reload
  * passes the `running` configuration.
  */
 export async function loadConfig(file: string, env: NodeJS.ProcessEnv, running?: ServerConfig): Promise<ServerConfig> {
   const path = pathOf(file);
-  let bytes: Buffer;
   let text: string;
   try {
-    bytes = await readFile(path);
-    text = await decodeText(bytes);
+    text = await readTextFile(path);
   } catch (cause) {
     throw configError(`${path}: cannot be read: ${messageOf(cause)}`, cause);
   }
   const config = parseConfig(text, { file: path, env, running });
-  if (running !== undefined || isUtf8(bytes) || bytes.includes(0)) return config;
-  // Versions before 0.1.0 read every file as UTF-8, and may have created a data directory with a garbled name, which
-  // contains acknowledged transactions.
-  const garbled = parseConfig(bytes.toString('utf8'), { file: path, env }).node.data;
+  if (running !== undefined || config.node.data.search(NON_ASCII) === -1 || existsSync(join(config.node.data, IDENTITY_FILE)))
+    return config;
+  // Versions before 0.1.0 accepted a file in Windows-1252, and created a data directory with a garbled name. It
+  // contains acknowledged transactions, so it stays in use after the file is saved as UTF-8.
+  const garbled = parseConfig(text.replace(NON_ASCII, '\ufffd'), { file: path, env }).node.data;
   return existsSync(garbled) ? { ...config, node: { ...config.node, data: garbled } } : config;
 }
 

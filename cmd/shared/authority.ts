@@ -1,13 +1,15 @@
 // A directory-based CA for one cluster: `ca.crt` and `ca.key`, the issued certificates, their serial numbers, and the
 // CRL. Organizations with their own CA do not need it.
+
 import { createPrivateKey, X509Certificate as NodeCertificate, randomBytes, webcrypto } from 'node:crypto';
 import { existsSync } from 'node:fs';
-import { appendFile, mkdir, readFile, rename, writeFile } from 'node:fs/promises';
+import { appendFile, mkdir, rename, writeFile } from 'node:fs/promises';
 import { isIP } from 'node:net';
 import { join } from 'node:path';
 import { pemBlocks } from '@ledgerline/client/internal';
 import type { X509Certificate as Certificate, Extension } from '@peculiar/x509';
 import { messageOf } from '../../consensus/vocabulary/message-of.ts';
+import { readTextFile } from '../../log/disk/text-file.ts';
 import { hasCode } from '../../log/format/errors.ts';
 import { organizationOf, type Role } from '../../rpc/roles.ts';
 import { Crl } from '../../rpc/tls/crl.ts';
@@ -212,7 +214,7 @@ function derInteger(value: bigint): Uint8Array<ArrayBuffer> {
 /** Returns `''` if the file does not exist. */
 export async function textIn(file: string): Promise<string> {
   try {
-    return await readFile(file, 'utf8');
+    return await readTextFile(file);
   } catch (cause) {
     if (hasCode(cause, 'ENOENT')) return '';
     throw certsError(`${file} cannot be read: ${messageOf(cause)}`, 'give a readable directory', cause);
@@ -242,9 +244,9 @@ function extensionsFor({ name, role, hosts = [] }: CertificateRequest): Extensio
 /** Throws unless the directory has a CA with its key. */
 export async function openAuthority(directory: string): Promise<{ readonly certificate: Certificate; readonly key: webcrypto.CryptoKey }> {
   try {
-    const text = await readFile(join(directory, 'ca.crt'), 'utf8');
+    const text = await readTextFile(join(directory, 'ca.crt'));
     const certificate = new X509Certificate(text);
-    const key = createPrivateKey(await readFile(join(directory, 'ca.key')));
+    const key = createPrivateKey(await readTextFile(join(directory, 'ca.key')));
     if (!new NodeCertificate(text).checkPrivateKey(key)) throw new Error('ca.key does not match ca.crt');
     const der = key.export({ type: 'pkcs8', format: 'der' });
     return { certificate, key: await webcrypto.subtle.importKey('pkcs8', der, KEYS, false, ['sign']) };

@@ -120,6 +120,7 @@ export class RevokedList {
       }
       return this.#faults.join('; ');
     } catch (cause) {
+      if (cause instanceof RangeError) return `${this.file}: ${cause.message}`;
       return this.#options.isOptional === true && this.#lists.length === 0 && hasCode(cause, 'ENOENT') ? '' : messageOf(cause);
     }
   }

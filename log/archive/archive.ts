@@ -4,6 +4,7 @@ import { open } from 'node:fs/promises';
 import { isDeepStrictEqual } from 'node:util';
 import { assert } from '../../consensus/vocabulary/assert.ts';
 import { messageOf } from '../../consensus/vocabulary/message-of.ts';
+import { decodeText } from '../disk/text-file.ts';
 import { hasCode } from '../format/errors.ts';
 import { isSystemFile } from '../format/system-files.ts';
 import { Serial } from '../keys/serial.ts';
@@ -18,7 +19,7 @@ import type { ObjectStore } from './stores/object-store.ts';
 
 /** The number of directories that are searched for an object before a location counts as not empty. */
 const EMPTY_DIRECTORIES_MAX = 256;
-/** Enough for a key with any reasonable amount of white space, in UTF-16. */
+/** Enough for a key with any reasonable amount of white space. */
 const KEY_FILE_BYTES_MAX = 1024;
 
 export interface ArchiveOptions {
@@ -137,19 +138,17 @@ function otherHistory(
 export async function readKeyFile(path: string): Promise<Uint8Array> {
   const bytes = Buffer.alloc(KEY_FILE_BYTES_MAX + 1);
   let length = 0;
+  let text: string;
   try {
     await using file = await open(path, 'r');
     // A pipe can return the key in pieces.
     for (let read = -1; read !== 0 && length < bytes.length; length += read)
       read = (await file.read(bytes, length, bytes.length - length)).bytesRead;
+    text = length > KEY_FILE_BYTES_MAX ? '' : decodeText(bytes.subarray(0, length)).trim();
   } catch (error) {
-    const next = 'Check the path and the permissions of the key file.';
+    const next = 'Check the path and the permissions of the key file. It holds the key as hexadecimal digits or base64.';
     throw new ArchiveError('KEY', { what: `cannot read the key file ${path}: ${messageOf(error)}`, next, cause: error });
   }
-  // Windows PowerShell redirects output as UTF-16. The decoder removes a byte order mark.
-  const mark = bytes.readUInt16BE();
-  const encoding = mark === 0xfffe ? 'utf-16le' : mark === 0xfeff ? 'utf-16be' : 'utf-8';
-  const text = length > KEY_FILE_BYTES_MAX ? '' : new TextDecoder(encoding).decode(bytes.subarray(0, length)).trim();
   if (/^[0-9a-f]{64}$/i.test(text)) return new Uint8Array(Buffer.from(text, 'hex'));
   if (/^[\w+/-]{43}=?$/.test(text) && !/^[0-9a-f]+$/i.test(text)) return new Uint8Array(Buffer.from(text, 'base64'));
   throw new ArchiveError('KEY', {

@@ -1,5 +1,6 @@
-// Decodes certificate, key and CRL files in the encodings that editors, shells and secret stores produce. It does not
+// Decodes certificate, key and CRL files in the forms that editors, shells and secret stores produce. It does not
 // interpret the DER inside; tls-files.ts decides which blocks a setting needs.
+import { isUtf8 } from 'node:buffer';
 import { X509Certificate } from 'node:crypto';
 
 export interface PemBlock {
@@ -17,9 +18,11 @@ const HEADER = /(?:Proc-Type|DEK-Info): *\S+/g;
 const NOT_BASE64 = /[^A-Za-z0-9+/=\s]/;
 const CERTIFICATE_LABELS = ['CERTIFICATE', 'TRUSTED CERTIFICATE', 'X509 CERTIFICATE'];
 
-/** PowerShell writes UTF-16 when the output of openssl is redirected to a file. */
+/** Drops a byte-order mark. Throws a `RangeError` unless the bytes are UTF-8. */
 function decodeText(bytes: Buffer): string {
-  return bytes.toString(bytes[0] === 0xff && bytes[1] === 0xfe ? 'utf16le' : 'utf8');
+  // A zero byte is valid UTF-8, but text has one only in UTF-16.
+  if (!isUtf8(bytes) || bytes.includes(0)) throw new RangeError('it is not UTF-8: save the file as UTF-8');
+  return new TextDecoder().decode(bytes);
 }
 
 /** Whether a setting holds PEM itself, possibly base64-encoded as in a Kubernetes secret, instead of a path. */
@@ -29,9 +32,11 @@ export function isInlinePem(value: string): boolean {
 
 /**
  * All blocks of a PEM file. Line breaks may be missing, replaced by spaces or escaped as `\n`, and the whole file may
- * be base64-encoded. Text between blocks is ignored.
+ * be base64-encoded. Text between blocks is ignored. DER has no blocks. Throws a `RangeError` if a file is neither DER
+ * nor UTF-8.
  */
 export function pemBlocks(content: Buffer | string): PemBlock[] {
+  if (typeof content !== 'string' && isDer(content)) return [];
   const decoded = typeof content === 'string' ? content : decodeText(content);
   const text = decoded.includes(BEGIN) ? decoded : Buffer.from(decoded, 'base64').toString();
   return [...text.replace(/\\+[rn]/g, '\n').matchAll(BLOCK)].map(([, label = '', body = '', end]) => {

@@ -7,7 +7,7 @@ import type { TlsOptions } from '../api/api-connect.ts';
 import { invalid } from '../api/errors.ts';
 import { messageOf } from '../api/stopped-error.ts';
 import { shown } from '../input/arguments.ts';
-import { type CertificateBlock, certificateBlocks, encodePem, isDer, isInlinePem, pemBlocks } from './pem.ts';
+import { type CertificateBlock, certificateBlocks, encodePem, isDer, isInlinePem, type PemBlock, pemBlocks } from './pem.ts';
 
 interface Source {
   /** The start of an error message: the setting and its path. */
@@ -146,6 +146,7 @@ function certificatesOf({ where, bytes }: Source): CertificateBlock[] {
   try {
     blocks = certificateBlocks(bytes);
   } catch (cause) {
+    if (cause instanceof RangeError) throw invalid(`${where}: ${cause.message}`);
     throw invalid(`${where} has a certificate that is corrupt or truncated: ${messageOf(cause)}`);
   }
   if (blocks.length > 0) return blocks;
@@ -155,7 +156,12 @@ function certificatesOf({ where, bytes }: Source): CertificateBlock[] {
 }
 
 function privateKeyOf({ key: { where, bytes }, passphrase, ifEncrypted }: IdentitySources): KeyObject {
-  const block = pemBlocks(bytes).find(({ label }) => /(?<!OPENSSH )PRIVATE KEY$/.test(label));
+  let block: PemBlock | undefined;
+  try {
+    block = pemBlocks(bytes).find(({ label }) => /(?<!OPENSSH )PRIVATE KEY$/.test(label));
+  } catch (cause) {
+    throw invalid(`${where}: ${messageOf(cause)}`);
+  }
   if (block === undefined) {
     for (const type of ['pkcs8', 'pkcs1', 'sec1'] as const) {
       const key = attempt(() => createPrivateKey({ key: bytes, format: 'der', type, passphrase }));
@@ -169,7 +175,9 @@ function privateKeyOf({ key: { where, bytes }, passphrase, ifEncrypted }: Identi
     return createPrivateKey({ key: encodePem(block), passphrase });
   } catch (cause) {
     const problem = isEncrypted && block.der.length > 0 ? 'cannot be decrypted with tls.passphraseFile' : 'is corrupt or truncated';
-    throw invalid(`${where} ${problem}: ${messageOf(cause)}`);
+    // OpenSSL reads a byte-order mark as a part of the passphrase, so it cannot be dropped.
+    const isMisread = isEncrypted && /[\0\ufeff\ufffd]/.test(passphrase ?? '');
+    throw invalid(`${where} ${problem}: ${isMisread ? 'save the passphrase as UTF-8 without a byte-order mark' : messageOf(cause)}`);
   }
 }
 

@@ -1,17 +1,17 @@
 // Reads the `--commands` file: the shell commands that stop, start, isolate and pause each node of an existing
 // cluster. docs/reference/chaos.md specifies its format.
-import { readFile } from 'node:fs/promises';
+
 import { dirname, resolve } from 'node:path';
 import { parse, YAMLParseError } from 'yaml';
 import * as z from 'zod';
 import { defined } from '../../../consensus/vocabulary/assert.ts';
 import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
 import { isNodeId } from '../../../consensus/vocabulary/node-id.ts';
+import { readTextFile } from '../../../log/disk/text-file.ts';
 import { adviceForKey, lookalikesIn } from '../../server/config-causes.ts';
 import { syntaxErrorText } from '../../server/config-document.ts';
 import { type CommandError, usageError } from '../../shared/exit.ts';
 import { shellLine } from '../../shared/shell.ts';
-import { decodeText } from '../../shared/text-encoding.ts';
 import { parseMilliseconds } from '../../shared/units.ts';
 import { type CommandName, INVERSES, type NodeCommands } from './node-commands.ts';
 import { runShellCommand } from './shell-command.ts';
@@ -61,7 +61,7 @@ export async function readCommandsFile(path: string): Promise<NodeCommands> {
   const file = resolve(path);
   let text: string;
   try {
-    text = await decodeText(await readFile(file));
+    text = await readTextFile(file);
   } catch (cause) {
     throw fileError(`${file}: cannot be read: ${messageOf(cause)}`);
   }

@@ -7,6 +7,7 @@ import { gunzipSync, gzipSync } from 'node:zlib';
 import { type CommittedTransaction, LedgerlineError, verifyReceipt } from '@ledgerline/client';
 import { type HistoryEnd, parseTrustedDigest, readReceipt, trustedEnd } from '@ledgerline/client/internal';
 import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
+import { decodeText } from '../../../log/disk/text-file.ts';
 import { deltaText } from '../../../rpc/formats/delta-json.ts';
 import { escapedLine } from '../../../rpc/formats/printable.ts';
 import { timeText } from '../../../rpc/formats/time-zone.ts';
@@ -45,7 +46,7 @@ export async function runReceiptVerify({ file, digest, output }: ReceiptVerifyAr
   const trusted = digest === undefined ? undefined : parseTrustedDigest(digest);
   const limit = { what: 'receipt', bytesMax: TEXT_BYTES_MAX, hint: 'check the standard input' };
   const bytes = file === '-' ? Buffer.from(await readStandardInput(context.signal, limit)) : await readFile(pathOf(file));
-  const text = asCorruptionError(() => decompressed(bytes).toString());
+  const text = asCorruptionError(() => decodeText(decompressed(bytes)));
   const receipt = asCorruptionError(() => readReceipt(text));
   if (digest === undefined || trusted === undefined) {
     const { from, to } = rangeOf(receipt.ends);

@@ -1,9 +1,11 @@
 // The settings shared by all client commands. In order of precedence: flag, LEDGERLINE_* variable, configuration file,
 // default.
-import { existsSync, readFileSync } from 'node:fs';
+
+import { existsSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
 import type { TlsOptions } from '@ledgerline/client';
+import { readTextFile } from '../../../log/disk/text-file.ts';
 import { usageError } from '../../shared/exit.ts';
 import { pathOf } from '../../shared/paths.ts';
 import { OUTPUT_FORMATS, type OutputFormat } from './render.ts';
@@ -123,8 +125,7 @@ async function readClientConfig(requested: string | undefined, env: NodeJS.Proce
   try {
     // When bundled, a CommonJS package has only a default export.
     const { default: yaml } = await import('yaml');
-    const { decodeText } = await import('../../shared/text-encoding.ts');
-    document = yaml.parse(await decodeText(readFileSync(path)));
+    document = yaml.parse(await readTextFile(path));
   } catch (cause) {
     const message = cause instanceof Error ? (cause.message.split('\n')[0] ?? '') : String(cause);
     throw usageError(`${path}: cannot be read: ${message}`, hint);

@@ -1,10 +1,11 @@
 // Reads `--credentials-file`, `--broker-ca` and the client certificate. No message quotes the content of a file.
+
 import { readFile } from 'node:fs/promises';
 import { certificatesIn, parseIdentity } from '@ledgerline/client/internal';
 import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
+import { decodeText } from '../../../log/disk/text-file.ts';
 import { usageError } from '../../shared/exit.ts';
 import { pathOf } from '../../shared/paths.ts';
-import { decodeText } from '../../shared/text-encoding.ts';
 import { type Credentials, MECHANISMS } from './broker.ts';
 import { BROKER_NAMES, type Broker } from './broker-target.ts';
 
@@ -22,7 +23,13 @@ export async function readCredentials(file: string, broker: Broker): Promise<Cre
   const { keys, hint } = FORMS[broker];
   const path = pathOf(file);
   const invalid = (problem: string): Error => usageError(`the credentials file ${path} ${problem}`, hint);
-  const text = await decodeText(await readBytes(path, '--credentials-file')).catch(() => Promise.reject(invalid('is not UTF-8')));
+  const bytes = await readBytes(path, '--credentials-file');
+  let text: string;
+  try {
+    text = decodeText(bytes);
+  } catch (cause) {
+    throw invalid(`cannot be read: ${messageOf(cause)}`);
+  }
   const [, jwt, seed] = (broker === 'nats' && NATS_USER.exec(text)) || [];
   if (jwt !== undefined && seed !== undefined) return { kind: 'jwt', jwt, seed };
   const fields = maybeObject(text);
@@ -61,8 +68,8 @@ export async function readAuthorities(file: string): Promise<string> {
   let certificates: string[];
   try {
     certificates = certificatesIn(bytes).map(String);
-  } catch {
-    throw usageError(`${path} has a damaged certificate`, hint);
+  } catch (cause) {
+    throw usageError(cause instanceof RangeError ? `${path}: ${cause.message}` : `${path} has a damaged certificate`, hint);
   }
   if (certificates.length === 0) throw usageError(`${path} has no PEM certificate`, hint);
   return certificates.join('');

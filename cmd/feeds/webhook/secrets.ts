@@ -1,8 +1,9 @@
 // The symmetric secrets of Standard Webhooks: creates them, reads their file, and signs with them. No message quotes
 // the content of the file.
+
 import { createHmac, randomBytes } from 'node:crypto';
-import { readFile } from 'node:fs/promises';
 import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
+import { readTextFile } from '../../../log/disk/text-file.ts';
 import { usageError } from '../../shared/exit.ts';
 import { pathOf } from '../../shared/paths.ts';
 
@@ -13,11 +14,6 @@ const KEY_BYTES_MIN = 24;
 const KEY_BYTES_MAX = 64;
 /** The old and the new one, during a rotation. */
 const SECRETS_MAX = 2;
-/**
- * Secrets are ASCII, so removing byte-order marks and zero bytes decodes every Unicode encoding. That includes a file
- * with two encodings, which results from `>>` in Windows PowerShell.
- */
-const ENCODING_BYTES = /\0|\xef\xbb\xbf|\xff\xfe|\xfe\xff/g;
 const HINT = 'create the file with `ledgerline webhook secret > FILE`, and give its path to --secret-file';
 
 export interface WebhookMessage {
@@ -32,10 +28,10 @@ export function newSecret(): string {
 /** Returns the keys of the one or two secrets in a file. Throws a usage error. */
 export async function readSecrets(file: string): Promise<readonly Buffer[]> {
   const path = pathOf(file);
-  const text = await readFile(path, 'latin1').catch((cause: unknown) => {
+  const text = await readTextFile(path).catch((cause: unknown) => {
     throw usageError(`cannot read the secret file (${messageOf(cause)})`, HINT);
   });
-  const lines = text.replace(ENCODING_BYTES, '').split(/\r\n|\r|\n/);
+  const lines = text.split(/\r\n|\r|\n/);
   // A secret that was appended to a file without a final newline follows the first one directly.
   const wordsOf = (line: string): string[] => line.split(/\s+|(?=whsec_)/).filter((word) => word !== '');
   const keys = lines.flatMap((line, at) => wordsOf(line).map((word) => keyOf(word, `line ${at + 1} of ${path}`)));

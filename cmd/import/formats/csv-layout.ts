@@ -4,7 +4,8 @@
 
 import { type CommandError, usageError } from '../../shared/exit.ts';
 import { shellLine } from '../../shared/shell.ts';
-import { BrokenRowError, type CsvRow, CsvRows } from './csv-rows.ts';
+import { BrokenRowError } from './broken-row.ts';
+import { type CsvRow, type CsvStart, firstRow } from './csv-reader.ts';
 import { NAME_FORMS, positionsOf } from './field-path.ts';
 
 export interface Column {
@@ -27,8 +28,6 @@ export interface CsvLayout {
 export interface LayoutOptions {
   /** For messages. */
   readonly file: string;
-  /** True if the text is the whole file. */
-  readonly isWhole: boolean;
   readonly keyFields: readonly string[];
   /** Other required columns. */
   readonly otherFields: readonly string[];
@@ -52,6 +51,13 @@ interface Candidate extends CsvRow {
   readonly separator: string;
 }
 
+/** A line that cannot be parsed with one of the separators. */
+interface BrokenLine {
+  readonly line: number;
+  readonly text: string;
+  readonly reason: string;
+}
+
 /**
  * Detects the layout from the start of a file. On failure, throws a usage error that lists the columns and suggests a
  * flag.
@@ -62,43 +68,64 @@ export function findLayout(text: string, options: LayoutOptions): CsvLayout {
   const separators = options.separator !== undefined ? [options.separator] : declared?.[1] !== undefined ? [declared[1]] : SEPARATORS;
   const lines = declared === null ? linesOf(text) : linesOf(text).slice(1);
   const requested = options.headerLine === 0 ? lines : lines.filter(({ line }) => (options.headerLine ?? line) === line);
-  const candidates = requested
+  const bytes = Buffer.from(text);
+  const attempts = requested
     .slice(0, LINES_BEFORE_HEADER_MAX)
-    .flatMap(({ line, at }) => separators.flatMap((separator) => rowAt(text, { line, at, separator, isWhole: options.isWhole })));
-  if (options.headerLine === 0) return withoutHeader(candidates, options);
+    .flatMap(({ line, at }) => separators.flatMap((separator) => rowAt(bytes.subarray(at), { line, separator })));
+  const candidates = attempts.filter((attempt) => 'cells' in attempt);
+  const checkStart = (first: Candidate | undefined): void => checkNoneSkipped(attempts, first, options);
+  if (options.headerLine === 0) {
+    const first = widest(candidates.filter(({ line }) => line === candidates[0]?.line));
+    checkStart(first);
+    return withoutHeader(first, options);
+  }
   for (const form of NAME_FORMS) {
     const matching = candidates.filter(({ cells }) =>
       options.keyFields.every((name) => name === '*' || positionsOf(cells, name, [form]).length > 0),
     );
     const best = widest(matching.filter(({ line }) => line === matching[0]?.line));
-    if (best !== undefined) return layoutOf(best, candidates, options);
+    if (best === undefined) continue;
+    checkStart(best);
+    return layoutOf(best, candidates, options);
   }
+  checkStart(undefined);
   throw noHeader(widest(candidates), options);
 }
 
-/** The start position of each non-blank line. */
+/** The start of each non-blank line, in bytes of UTF-8. */
 function linesOf(text: string): { readonly line: number; readonly at: number }[] {
   const found: { line: number; at: number }[] = [];
   let line = 1;
+  let at = 0;
   for (const match of text.matchAll(/([^\r\n]*)(?:\r\n|\n|\r|$)/g)) {
-    if (match[1]?.trim() !== '') found.push({ line, at: match.index });
+    if (match[1]?.trim() !== '') found.push({ line, at });
     if (found.length > LINES_BEFORE_HEADER_MAX) break;
     line++;
+    at += Buffer.byteLength(match[0]);
   }
   return found;
 }
 
-function rowAt(
-  text: string,
-  { line, at, separator, isWhole }: { readonly line: number; readonly at: number; readonly separator: string; readonly isWhole: boolean },
-): Candidate[] {
+function rowAt(bytes: Buffer, start: CsvStart): (Candidate | BrokenLine)[] {
   try {
-    for (const row of new CsvRows(separator, line).push(text.slice(at), { isEnd: isWhole }))
-      return isBlank(row) ? [] : [{ ...row, separator }];
+    const row = firstRow(bytes, start);
+    return row === undefined || isBlank(row) ? [] : [{ ...row, separator: start.separator }];
   } catch (error) {
     if (!(error instanceof BrokenRowError)) throw error;
+    const end = bytes.findIndex((byte) => byte === 0x0a || byte === 0x0d);
+    return [{ line: start.line, text: bytes.toString('utf8', 0, end === -1 ? undefined : end), reason: error.message }];
   }
-  return [];
+}
+
+/** Throws if a line that cannot be parsed may be the header. A later header or another separator would change keys. */
+function checkNoneSkipped(attempts: readonly (Candidate | BrokenLine)[], first: Candidate | undefined, options: LayoutOptions): void {
+  const names = options.headerLine === 0 ? [] : options.keyFields.filter((name) => name !== '*').map((name) => name.trim().toLowerCase());
+  const isSplit = (line: number): boolean => attempts.some((row) => row.line === line && 'cells' in row && row.cells.length > 1);
+  for (const broken of attempts.filter((attempt) => 'reason' in attempt)) {
+    const { line, text, reason } = broken;
+    if (line > (first?.line ?? line) || isSplit(line) || !names.every((name) => text.toLowerCase().includes(name))) continue;
+    throw usageError(`${options.file}: line ${line}: ${reason}`, 'correct the line, or name the header with --header-line and --delimiter');
+  }
 }
 
 export function isBlank({ cells }: Pick<CsvRow, 'cells'>): boolean {
@@ -115,8 +142,6 @@ function widest(candidates: readonly Candidate[]): Candidate | undefined {
 function layoutOf({ cells, line, separator }: Candidate, candidates: readonly Candidate[], options: LayoutOptions): CsvLayout {
   const fields = [...options.keyFields, ...options.otherFields];
   for (const name of fields) checkField(cells, name, { ...options, line });
-  if (cells.some((cell) => cell.includes('\ufffd')))
-    throw usageError(`${options.file}: line ${line}, the header, is in another encoding`, 'name the encoding with --encoding');
   // In a plain comma-separated file, column names are not trimmed. Versions before 0.1.0 did not trim them, and
   // re-importing a file must produce the same data.
   const isPlain =
@@ -155,8 +180,7 @@ function columnsOf(cells: readonly string[]): Column[] {
   });
 }
 
-function withoutHeader(candidates: readonly Candidate[], options: LayoutOptions): CsvLayout {
-  const first = widest(candidates.filter(({ line }) => line === candidates[0]?.line));
+function withoutHeader(first: Candidate | undefined, options: LayoutOptions): CsvLayout {
   const cells = (first?.cells ?? []).map((_, at) => `column ${at + 1}`);
   for (const name of [...options.keyFields, ...options.otherFields]) checkField(cells, name, { ...options, line: first?.line ?? 1 });
   return {

@@ -3,11 +3,10 @@
 
 import { isJson } from '../../../rpc/formats/transaction-json.ts';
 import { usageError } from '../../shared/exit.ts';
-import { decoded, lineEnds, type TextEncoding, UTF_8 } from '../../shared/text-encoding.ts';
 import { findLayout } from './csv-layout.ts';
-import { encodingNamed } from './encoding-names.ts';
 import { type FileFormat, paddingOf } from './import-records.ts';
 import { findRecordsPath, TOP_LEVEL } from './records-path.ts';
+import { type Bytes, checkEncoding, decoded, encodingNamed, type TextEncoding, UTF_8 } from './text-encoding.ts';
 
 export const IMPORT_FORMATS = ['ndjson', 'json', 'csv'] as const;
 export type ImportFormat = (typeof IMPORT_FORMATS)[number];
@@ -59,16 +58,11 @@ export function parseEncoding(text: string): TextEncoding {
   );
 }
 
-interface Bytes {
-  readonly name: string;
-  read(): AsyncIterable<Uint8Array>;
-}
-
-/** Determines how to read the file. Makes up to three passes over it. */
+/** Determines how to read the file. Makes several passes over it. */
 export async function detectFormat(file: Bytes, options: FormatOptions): Promise<FileFormat> {
-  if (options.encoding === undefined) await checkUtf8(file);
   const encoding = options.encoding ?? UTF_8;
-  const { text, isWhole } = await headOf(decoded(file.read(), encoding));
+  await checkEncoding(file, encoding);
+  const text = await headOf(decoded(file.read(), encoding));
   const format = options.format ?? formatOf(text, file.name);
   const { keyFields, otherFields, columnHint, delimiter: separator, headerLine } = options;
   if (format !== 'csv') {
@@ -79,43 +73,18 @@ export async function detectFormat(file: Bytes, options: FormatOptions): Promise
     return { encoding, format, records: records === TOP_LEVEL ? undefined : records };
   }
   if (options.records !== undefined) throw usageError(`${file.name}: --records selects a list in JSON, and this is CSV`, 'omit the flag');
-  const layout = findLayout(text, { file: file.name, isWhole, keyFields, otherFields, columnHint, separator, headerLine });
+  const layout = findLayout(text, { file: file.name, keyFields, otherFields, columnHint, separator, headerLine });
   const csv = { encoding, format, layout, keyFields };
   return { ...csv, keyFields: options.keepSummaries ? undefined : keyFields, padding: await paddingOf(file.read(), csv) };
 }
 
-/** No encoding is guessed, because a wrong guess changes keys. A zero byte is valid UTF-8, but not in a text file. */
-async function checkUtf8(file: Bytes): Promise<void> {
-  const decoder = new TextDecoder('utf-8', { fatal: true });
-  const isText = (chunk?: Uint8Array): boolean => {
-    try {
-      return !decoder.decode(chunk, { stream: chunk !== undefined }).includes('\0');
-    } catch {
-      return false;
-    }
-  };
-  let isValid = true;
-  for await (const chunk of file.read()) isValid &&= isText(chunk);
-  if (isValid && isText()) return;
-  let line = 1;
-  for await (const text of decoded(file.read(), UTF_8)) {
-    const at = text.search(/[\0\ufffd]/);
-    line += lineEnds(at === -1 ? text : text.slice(0, at));
-    if (at !== -1) break;
-  }
-  throw usageError(
-    `${file.name}: line ${line} is not UTF-8`,
-    "name the file's encoding: --encoding windows-1252 (Western Europe and the Americas), windows-1250 (Central Europe), windows-1251 (Cyrillic), windows-1254 (Turkish), shift_jis, gbk, macintosh or utf-16 (Excel's Unicode text), for example",
-  );
-}
-
-async function headOf(texts: AsyncIterable<string>): Promise<{ readonly text: string; readonly isWhole: boolean }> {
+async function headOf(texts: AsyncIterable<string>): Promise<string> {
   let text = '';
   for await (const part of texts) {
     text += part;
-    if (text.length >= HEAD_CHARACTERS) return { text, isWhole: false };
+    if (text.length >= HEAD_CHARACTERS) break;
   }
-  return { text, isWhole: true };
+  return text;
 }
 
 /** Detects the format from the start of the file. If that is ambiguous, the file extension decides. */

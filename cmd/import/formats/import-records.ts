@@ -2,13 +2,14 @@
 // keyed by column. Malformed input is yielded as bad lines.
 import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
 import { withoutWhiteSpace } from '../../../rpc/formats/transaction-json.ts';
-import { decoded, type TextEncoding, UTF_8 } from '../../shared/text-encoding.ts';
+import { BrokenRowError } from './broken-row.ts';
 import { type Column, type CsvLayout, isBlank } from './csv-layout.ts';
-import { BrokenRowError, type CsvRow, CsvRows } from './csv-rows.ts';
+import { type CsvRow, csvRows } from './csv-reader.ts';
 import { positionsOf } from './field-path.ts';
 import { EVERY_ELEMENT, JsonLists, type JsonPart, partsOf } from './json-lists.ts';
 import { type JsonText, JsonTexts } from './json-texts.ts';
 import { hasDate, summaryOf } from './summary-rows.ts';
+import { decoded, type TextEncoding } from './text-encoding.ts';
 
 /** Maximum line length. No cluster accepts a larger transaction. */
 const LINE_BYTES_MAX = 4 * 1024 * 1024;
@@ -69,12 +70,13 @@ interface RecordReader<Part> {
 
 /** Yields the records of a file in order, one batch per input chunk. Stops after an unrecoverable parse error. */
 export async function* importRecords(chunks: AsyncIterable<Uint8Array>, fileFormat: FileFormat): AsyncGenerator<readonly ImportLine[]> {
-  const { encoding } = fileFormat;
-  if (fileFormat.format === 'csv')
-    yield* recordsOf(fromLine(decoded(chunks, encoding), fileFormat.layout.headerLine), new CsvRecords(fileFormat), '');
-  else if (fileFormat.format === 'json' || fileFormat.records !== undefined)
-    yield* recordsOf(decoded(chunks, encoding), new JsonRecords(fileFormat.records), '');
-  else yield* recordsOf(encoding.name === UTF_8.name ? chunks : inUtf8(decoded(chunks, encoding)), new NdjsonRecords(), new Uint8Array());
+  const texts = decoded(chunks, fileFormat.encoding);
+  if (fileFormat.format === 'csv') {
+    const { separator, headerLine } = fileFormat.layout;
+    yield* recordsOf(csvRows(fromLine(texts, headerLine), { separator, line: Math.max(headerLine, 1) }), new CsvRecords(fileFormat), []);
+  } else if (fileFormat.format === 'json' || fileFormat.records !== undefined)
+    yield* recordsOf(texts, new JsonRecords(fileFormat.records), '');
+  else yield* recordsOf(texts, new NdjsonRecords(), '');
 }
 
 /**
@@ -100,71 +102,52 @@ function withoutCommas(cell: string): string {
 }
 
 async function* recordsOf<Part>(parts: AsyncIterable<Part>, reader: RecordReader<Part>, none: Part): AsyncGenerator<readonly ImportLine[]> {
-  for await (const part of parts) {
-    const { lines, isBroken } = linesIn(reader.push(part, { isEnd: false }));
-    yield lines;
-    if (isBroken) return;
-  }
-  yield linesIn(reader.push(none, { isEnd: true })).lines;
-}
-
-function linesIn(items: Iterable<ImportLine>): { readonly lines: readonly ImportLine[]; readonly isBroken: boolean } {
   const lines: ImportLine[] = [];
   try {
-    for (const item of items) lines.push(item);
-    return { lines, isBroken: false };
+    for await (const part of parts) {
+      for (const item of reader.push(part, { isEnd: false })) lines.push(item);
+      yield lines.splice(0);
+    }
+    for (const item of reader.push(none, { isEnd: true })) lines.push(item);
   } catch (error) {
     if (!(error instanceof BrokenRowError)) throw error;
     lines.push({ kind: 'bad', line: error.line, reason: error.message, isLast: true });
-    return { lines, isBroken: true };
   }
-}
-
-async function* inUtf8(texts: AsyncIterable<string>): AsyncGenerator<Buffer> {
-  for await (const text of texts) yield Buffer.from(text);
+  yield lines;
 }
 
 /** Parses NDJSON, one object per line. Skips empty lines, and does not buffer a line that is too long. */
-class NdjsonRecords implements RecordReader<Uint8Array> {
-  #parts: Uint8Array[] = [];
-  #length = 0;
+class NdjsonRecords implements RecordReader<string> {
+  #text = '';
+  #bytes = 0;
   #line = 1;
 
-  *push(chunk: Uint8Array, { isEnd }: { readonly isEnd: boolean }): Generator<ImportLine> {
+  *push(text: string, { isEnd }: { readonly isEnd: boolean }): Generator<ImportLine> {
     let start = 0;
-    for (let end = chunk.indexOf(0x0a); end !== -1; end = chunk.indexOf(0x0a, start)) {
-      this.#add(chunk.subarray(start, end));
+    for (let end = text.indexOf('\n'); end !== -1; end = text.indexOf('\n', start)) {
+      this.#add(text.slice(start, end));
       yield* this.#finishLine();
       start = end + 1;
     }
-    this.#add(chunk.subarray(start));
+    this.#add(text.slice(start));
     if (isEnd) yield* this.#finishLine();
   }
 
-  #add(part: Uint8Array): void {
-    this.#length += part.length;
-    if (this.#length > LINE_BYTES_MAX) this.#parts = [];
-    else this.#parts.push(part);
+  #add(part: string): void {
+    this.#bytes += Buffer.byteLength(part);
+    this.#text = this.#bytes > LINE_BYTES_MAX ? '' : this.#text + part;
   }
 
   #finishLine(): ImportLine[] {
     const line = this.#line++;
-    const bytes = this.#parts.length === 1 ? this.#parts[0] : Buffer.concat(this.#parts);
-    const isTooLong = this.#length > LINE_BYTES_MAX;
-    this.#parts = [];
-    this.#length = 0;
+    const data = this.#text.trim();
+    const isTooLong = this.#bytes > LINE_BYTES_MAX;
+    this.#text = '';
+    this.#bytes = 0;
     if (isTooLong) return [{ kind: 'bad', line, reason: `longer than ${LINE_BYTES_MAX} bytes` }];
-    let data: string;
-    try {
-      data = strictUtf8.decode(bytes).trim();
-    } catch {
-      return [{ kind: 'bad', line, reason: 'not UTF-8' }];
-    }
     return data === '' ? [] : [jsonRecord(data, line)];
   }
 }
-
-const strictUtf8 = new TextDecoder('utf-8', { fatal: true });
 
 function jsonRecord(data: string, line: number): ImportLine {
   try {
@@ -213,10 +196,9 @@ function* elementsAt(parts: Iterable<JsonPart>, path: string): Generator<JsonTex
 }
 
 /** Converts each row to an object of strings, in column order. */
-class CsvRecords implements RecordReader<string> {
+class CsvRecords implements RecordReader<readonly CsvRow[]> {
   readonly #layout: CsvLayout;
   readonly #padding: number;
-  readonly #rows: CsvRows;
   readonly #names: ReadonlySet<string>;
   /** The number of title lines above the header. */
   readonly #titleLines: number;
@@ -233,14 +215,13 @@ class CsvRecords implements RecordReader<string> {
     this.#padding = padding;
     const names = layout.header.length === 0 ? layout.columns.map(({ name }) => name) : layout.header;
     this.#keyColumns = keyFields?.flatMap((field) => layout.columns[field === '*' ? 0 : (positionsOf(names, field)[0] ?? -1)] ?? []);
-    this.#rows = new CsvRows(layout.separator, Math.max(layout.headerLine, 1));
     this.#names = new Set(layout.header.map((name) => name.trim()).filter((name) => name !== ''));
     this.#titleLines = Math.max(0, ...layout.titles.keys());
     this.#columns = layout.columns;
   }
 
-  *push(text: string, { isEnd }: { readonly isEnd: boolean }): Generator<ImportLine> {
-    for (const row of this.#rows.push(text, { isEnd })) {
+  *push(rows: readonly CsvRow[], { isEnd }: { readonly isEnd: boolean }): Generator<ImportLine> {
+    for (const row of rows) {
       if (isBlank(row)) continue;
       if (this.#isHeader(row)) {
         for (const before of withoutTitles(this.#pending, row.line, this.#layout)) yield this.#record(before);
@@ -304,8 +285,9 @@ function csvRecord({ cells, line }: CsvRow, columns: readonly Column[], paddingM
   const value: Record<string, string> = {};
   for (const [at, { name, isNamed }] of columns.entries()) {
     const cell = cells[at] ?? '';
-    // U+FFFD marks undecodable bytes, which could make two different keys equal.
-    if (cell.includes('\ufffd')) return { kind: 'bad', line, reason: 'not UTF-8' };
+    // An earlier conversion has lost a character, which could make two different keys equal.
+    if (cell.includes('\ufffd'))
+      return { kind: 'bad', line, reason: 'a cell has U+FFFD, the mark of a lost character (export the file again)' };
     if (!isNamed && cell.trim() === '') continue;
     // A plain assignment to `__proto__` would change the object's prototype.
     if (name === '__proto__') Object.defineProperty(value, name, { value: cell, enumerable: true });

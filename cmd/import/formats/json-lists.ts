@@ -1,9 +1,9 @@
 // Streams the arrays inside JSON objects, such as `data` in an API response, without holding a whole object in memory.
 // Elements are extracted verbatim, so that no digit changes. The caller validates their syntax.
 
-import { lineEnds } from '../../shared/text-encoding.ts';
-import { BrokenRowError } from './csv-rows.ts';
+import { BrokenRowError } from './broken-row.ts';
 import { type JsonText, OBJECT_CHARACTERS_MAX, objectEnd } from './json-texts.ts';
+import { lineEnds } from './text-encoding.ts';
 
 export type JsonPart =
   /** An element of a list that is nested only in objects, not in other lists. `path` is the list's dotted path. */

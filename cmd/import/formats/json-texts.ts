@@ -1,8 +1,8 @@
 // Extracts the objects of JSON that is not NDJSON: an array of objects, or concatenated objects, over any number of
 // lines. Objects are extracted verbatim, so that no digit changes. The caller validates their syntax.
 
-import { lineEnds } from '../../shared/text-encoding.ts';
-import { BrokenRowError } from './csv-rows.ts';
+import { BrokenRowError } from './broken-row.ts';
+import { lineEnds } from './text-encoding.ts';
 
 /** Maximum length of one object. It exceeds the largest transaction, to allow for white space that is not committed. */
 export const OBJECT_CHARACTERS_MAX = 16 * 1024 * 1024;

@@ -3,7 +3,7 @@
 
 import { usageError } from '../../shared/exit.ts';
 import { shellLine } from '../../shared/shell.ts';
-import { BrokenRowError } from './csv-rows.ts';
+import { BrokenRowError } from './broken-row.ts';
 import { fieldValueCount, parseField } from './field-path.ts';
 import { EVERY_ELEMENT, JsonLists, type JsonPart, partsOf } from './json-lists.ts';
 

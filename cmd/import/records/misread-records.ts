@@ -3,8 +3,8 @@
 import iconv from 'iconv-lite';
 import { KEY_BYTES_MAX } from '../../../consensus/vocabulary/limits.ts';
 import { ignoring } from '../../shared/assets.ts';
-import { type TextEncoding, WINDOWS_1252 } from '../../shared/text-encoding.ts';
 import type { ImportLine, ImportRecord } from '../formats/import-records.ts';
+import { type TextEncoding, WINDOWS_1252 } from '../formats/text-encoding.ts';
 import type { ImportClient } from './import-client.ts';
 import { keyOf, trimmed, untrimmedKeyParts } from './import-key.ts';
 import type { ImportPlan } from './import-plan.ts';

@@ -1,9 +1,11 @@
 // Writes the directory of a site, with its CA, its secrets and a bundle for each machine. It contacts no machine.
+
 import { existsSync, readFileSync } from 'node:fs';
 import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { namesStore } from '../../../log/archive/locate-link.ts';
 import { parseArchiveUrl } from '../../../log/archive/stores/archive-url.ts';
+import { decodeText } from '../../../log/disk/text-file.ts';
 import { parseStart } from '../../feeds/delivery/delivery-start.ts';
 import { parseDestination } from '../../feeds/webhook/destination.ts';
 import { parseTokens, revocationIdOf, revocationIdsIn } from '../../gateway/token-file.ts';
@@ -63,7 +65,7 @@ export async function initSite(args: {
   await replaceFile(stateFile, jsonText({ ...state, starts, keyIds: keys.keyIds, isDrill: site.restore?.drill || undefined }));
   await keys.save();
 
-  const secret = (name: string): string => keys.files[name] ?? texts.get(name) ?? readFileSync(join(certs, name), 'utf8');
+  const secret = (name: string): string => keys.files[name] ?? texts.get(name) ?? decodeText(readFileSync(join(certs, name)));
   const inputs = {
     site,
     cluster,

@@ -1,17 +1,17 @@
 // Reads and validates site.yaml. The node's own parser checks the `config` section, once it is merged into node.yaml.
-import { readFile } from 'node:fs/promises';
+
 import { isIPv4 } from 'node:net';
 import * as z from 'zod';
 import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
 import { isNodeId } from '../../../consensus/vocabulary/node-id.ts';
 import { parseArchiveUrl } from '../../../log/archive/stores/archive-url.ts';
+import { readTextFile } from '../../../log/disk/text-file.ts';
 import { CALLER_ROLES } from '../../../rpc/roles.ts';
 import { adviceForKey, causesIn, lookalikesIn } from '../../server/config-causes.ts';
 import { issueText, parseDocument } from '../../server/config-document.ts';
 import { isCertificateName } from '../../shared/certs-directory.ts';
 import { CommandError, EXIT } from '../../shared/exit.ts';
 import { RETIRED_SITE_KEYS, removeRetiredKeys } from '../../shared/retired-names.ts';
-import { decodeText } from '../../shared/text-encoding.ts';
 
 /** The entries of the output directory other than bundles. */
 const RESERVED_HOSTS = ['certs', 'secrets', 'monitoring', 'state.json', 'operator.env'];
@@ -140,9 +140,9 @@ export function siteError(message: string, hint = 'deploy/systemd/site.yaml in t
 
 export async function readText(file: string): Promise<string> {
   try {
-    return await decodeText(await readFile(file));
+    return await readTextFile(file);
   } catch (error) {
-    throw siteError(`${file} cannot be read: ${messageOf(error)}`, 'check the path and its permissions');
+    throw siteError(`${file} cannot be read: ${messageOf(error)}`, 'check the path, its permissions and its encoding');
   }
 }
 

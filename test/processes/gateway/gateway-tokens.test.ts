@@ -69,7 +69,9 @@ test('an edit keeps the comments, the permissions and a symbolic link', async (t
 test('the file may be saved on Windows, and an invalid line is reported without being quoted', async (t) => {
   const { file } = await tokenCommands(t);
   const line = `shop writer sha256:${hashOf('x')}`;
-  for (const content of [`\ufeff${line}\r\n`, Buffer.from(`\ufeff${line}\r\n`, 'utf16le'), `\n ${line.replace(' ', '\t')} # till`]) {
+  await writeFile(file, `\ufeff${line}\r\n`, 'utf16le');
+  await assert.rejects(readTokenFile(file), /save the file as UTF-8/);
+  for (const content of [`\ufeff${line}\r\n`, `\n ${line.replace(' ', '\t')} # till`]) {
     await writeFile(file, content);
     const entries = (await readTokenFile(file)).entries.map(({ name, role, hash }) => [name, role, hash]);
     assert.deepEqual(entries, [['shop', 'writer', hashOf('x')]]);

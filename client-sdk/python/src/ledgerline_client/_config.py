@@ -66,7 +66,7 @@ class Config:
     def set_token(self, token: object) -> None:
         # The error that httpx raises for an invalid header would disclose the token.
         if not isinstance(token, str) or not re.fullmatch(r"[!-~]+", token.strip()):
-            raise ValueError("the token is not one word of printable ASCII: check token or token_file")
+            raise ValueError("the token is not one word of printable ASCII: check token, or save token_file as UTF-8")
         self.authorization = f"Bearer {token.strip()}"
 
 

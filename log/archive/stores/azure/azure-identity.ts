@@ -1,10 +1,11 @@
 // The access tokens of a managed identity or a workload identity. This module is loaded only if the configuration
 // selects one. The library reads the address of a managed identity's service from `process.env`, once per process:
 // `AZURE_POD_IDENTITY_AUTHORITY_HOST`, `IDENTITY_ENDPOINT` or `MSI_ENDPOINT`, and otherwise the metadata service.
-import { readFile } from 'node:fs/promises';
+
 import type { Agent } from 'node:http';
 import { type AccessToken, ClientAssertionCredential, ManagedIdentityCredential, type TokenCredential } from '@azure/identity';
 import { messageOf } from '../../../../consensus/vocabulary/message-of.ts';
+import { readTextFile } from '../../../disk/text-file.ts';
 import { agentsOf } from '../http-agents.ts';
 import { TokenCache, type TokenPolicy } from '../token-cache.ts';
 import { pipelineOptionsFor } from './azure-pipeline.ts';
@@ -58,7 +59,7 @@ async function requestToken(identity: Identity): Promise<AccessToken> {
   }
   const { tenantId, clientId, tokenFile, authorityHost, proxy } = identity;
   // Kubernetes rotates the file.
-  const assertion = await readFile(tokenFile, 'utf8').then(
+  const assertion = await readTextFile(tokenFile).then(
     (text) => text.trim(),
     (error: unknown) => Promise.reject(new Error(`cannot read AZURE_FEDERATED_TOKEN_FILE: ${messageOf(error)}`)),
   );

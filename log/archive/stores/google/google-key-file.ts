@@ -1,8 +1,9 @@
 // Reads and validates the file that GOOGLE_APPLICATION_CREDENTIALS names. It passes on only the fields that it knows,
 // because others would make Google's library run a program or contact a metadata service. No error quotes the file.
+
 import { createPrivateKey } from 'node:crypto';
-import { readFile } from 'node:fs/promises';
 import type { IdentityPoolClientOptions } from 'google-auth-library';
+import { readTextFile } from '../../../disk/text-file.ts';
 import { StoreError } from '../object-store.ts';
 import { isPrivate } from '../route.ts';
 import { type Document, documentOf, parseDocument, stringOf } from './google-http.ts';
@@ -24,14 +25,14 @@ const NEXT_STEPS = {
 export async function readKeyText(path: string | undefined, kind: Kind): Promise<string> {
   const next = NEXT_STEPS[kind];
   if (!path) throw new StoreError('no Google credentials were found', { next });
-  return readFile(path, 'utf8').catch(({ code }: NodeJS.ErrnoException) => {
-    throw new StoreError(`cannot read the file that ${VARIABLE} names (${code})`, { next });
+  return readTextFile(path).catch(({ code, message }: NodeJS.ErrnoException) => {
+    throw new StoreError(`cannot read the file that ${VARIABLE} names (${code ?? message})`, { next });
   });
 }
 
 /** Throws `StoreError`. */
 export function parseKeyFile(text: string, kind: Kind): KeyFile {
-  const file = parseDocument(text.replace(/^\uFEFF/, ''));
+  const file = parseDocument(text);
   if (file.type !== TYPES[kind]) {
     const fitting = Object.entries(TYPES).find(([, type]) => type === file.type)?.[0];
     if (fitting !== undefined) throw invalid(`has the type ${file.type}`, `Set archive.credentials to ${fitting}, or use another file`);

@@ -1,8 +1,9 @@
 // Resolves the endpoint, region, proxy, CA and credentials of an S3 store. It replaces the SDK's default chain, which
 // would contact the instance metadata service, assume roles and run programs without being asked to.
-import { readFile } from 'node:fs/promises';
+
 import { join } from 'node:path';
 import { messageOf } from '../../../../consensus/vocabulary/message-of.ts';
+import { readTextFile } from '../../../disk/text-file.ts';
 import { hasCode } from '../../../format/errors.ts';
 import { StoreError, type StoreOptions, type StoreSettings } from '../object-store.ts';
 import { awsEndpointOf, type ProxySources, type Target } from '../proxy-settings.ts';
@@ -80,7 +81,7 @@ function encryptionOf({ serverSideEncryption, kmsKeyId }: StoreSettings): Encryp
 async function readCa(path: string | undefined): Promise<string | undefined> {
   if (path === undefined) return undefined;
   const next = 'Set AWS_CA_BUNDLE to a readable file of PEM certificates';
-  const text = await readFile(path, 'utf8').catch((cause: unknown) => {
+  const text = await readTextFile(path).catch((cause: unknown) => {
     throw new StoreError(`cannot read the CA bundle: ${messageOf(cause)}`, { next, cause });
   });
   if (!text.includes('-----BEGIN CERTIFICATE-----')) throw new StoreError(`the CA bundle ${path} contains no certificate`, { next });
@@ -93,9 +94,9 @@ async function readProfile(env: Environment): Promise<Map<string, string>> {
   const read = async (chosen: string | undefined, defaultName: string): Promise<string> => {
     const path = chosen || (env.HOME && join(env.HOME, '.aws', defaultName));
     if (!path) return '';
-    return readFile(path, 'utf8').catch((cause: unknown) => {
+    return readTextFile(path).catch((cause: unknown) => {
       // A service often has no access to its home directory.
-      if (!chosen || hasCode(cause, 'ENOENT')) return '';
+      if (hasCode(cause, 'ENOENT') || (!chosen && !(cause instanceof RangeError))) return '';
       throw new StoreError(`cannot read the AWS ${defaultName} file: ${messageOf(cause)}`, {
         next: 'Make it readable by this user',
         cause,

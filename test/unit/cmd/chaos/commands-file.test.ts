@@ -47,8 +47,8 @@ test('the braces of the shell, of Go templates and of JSONPath are not placehold
 
 test('a file that was saved on Windows has the same commands', async () => {
   const text = `\ufeff${NODES}commands:\n  stop: |\n    a {node}\n    b\n  start: up {node}\n`.replaceAll('\n', '\r\n');
-  for (const encoding of ['utf8', 'utf16le'] as const)
-    assert.equal((await read(Buffer.from(text, encoding))).manual('n2', 'stop'), `(set -e; cd ${directory}\na n2\nb\n)`);
+  assert.equal((await read(Buffer.from(text))).manual('n2', 'stop'), `(set -e; cd ${directory}\na n2\nb\n)`);
+  await assert.rejects(read(Buffer.from(text, 'utf16le')), /save the file as UTF-8/);
 });
 
 const INVALID: Readonly<Record<string, readonly [content: string, message: RegExp]>> = {

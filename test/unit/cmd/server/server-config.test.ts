@@ -252,7 +252,7 @@ test('the data directory may be in the home directory, in the file and in the va
   assert.match(refusal(GOOD.replace('data: data', 'data: $DATA/n1')), /n1\.yaml: node\.data: '\$DATA\/n1' begins with \$DATA/);
 });
 
-test('a file is decoded in the encoding that it was saved in, and never garbled', async (context) => {
+test('a file is UTF-8, and a data directory with a garbled name stays in use', async (context) => {
   const directory = await mkdtemp(join(tmpdir(), 'config-'));
   context.after(() => rm(directory, { recursive: true }));
   const file = join(directory, 'n1.yaml');
@@ -261,12 +261,15 @@ test('a file is decoded in the encoding that it was saved in, and never garbled'
     await writeFile(file, bytes);
     return (await loadConfig(file, {})).node.data;
   };
-  for (const encoding of ['utf-8', 'utf-16le', 'utf-16be', 'windows-1252'])
-    assert.equal(await dataOf(iconv.encode(text, encoding, { addBOM: true })), join(directory, 'comptabilité'), encoding);
-  await assert.rejects(dataOf(iconv.encode(text, 'macintosh')), /n1\.yaml: cannot be read: line 2 is not UTF-8/);
+  assert.equal(await dataOf(Buffer.from(`\ufeff${text}`)), join(directory, 'comptabilité'));
+  for (const encoding of ['utf-16le', 'utf-16be'])
+    for (const addBOM of [true, false]) await assert.rejects(dataOf(iconv.encode(text, encoding, { addBOM })), /save the file as UTF-8/);
+  await assert.rejects(dataOf(iconv.encode(text, 'windows-1252')), /n1\.yaml: cannot be read: line 2 is not UTF-8: save the file as UTF-8/);
   // Versions before 0.1.0 created the directory under a garbled name, and the node must keep using it.
   await mkdir(join(directory, 'comptabilit\ufffd'));
-  assert.equal(await dataOf(iconv.encode(text, 'windows-1252')), join(directory, 'comptabilit\ufffd'));
+  assert.equal(await dataOf(Buffer.from(text)), join(directory, 'comptabilit\ufffd'));
+  await mkdir(join(directory, 'comptabilité'));
+  await writeFile(join(directory, 'comptabilité', 'identity'), '');
   assert.equal(await dataOf(Buffer.from(text)), join(directory, 'comptabilité'));
 });
 

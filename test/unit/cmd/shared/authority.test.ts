@@ -48,20 +48,25 @@ test('certificates of an old and a new CA are both accepted, in either order', a
   assert.equal((await certs('show ./both.crt')).match(/ledgerline authority/g)?.length, 2);
 });
 
-test('files saved by editors and PowerShell are accepted', async (t) => {
+test('a byte-order mark and CRLF are accepted, and UTF-16 is refused with its remedy', async (t) => {
   const { certs, at } = await certsIn(t);
   await certs('init n1 --dir ./ca');
-  const saved: readonly ((text: string) => Buffer)[] = [
-    (text) => Buffer.from(`\ufeff${text.replaceAll('\n', '\r\n')}`),
-    (text) => Buffer.from(`\ufeff${text.replaceAll('\n', '\r\n')}`, 'utf16le'),
-  ];
-  for (const save of saved) {
-    for (const name of ['ca.crt', 'n1.crt', 'n1.key', 'crl.pem']) await writeFile(at(name), save(await readFile(at(`ca/${name}`), 'utf8')));
+  const texts = new Map<string, string>();
+  for (const name of ['ca.crt', 'n1.crt', 'n1.key', 'crl.pem']) {
+    texts.set(name, `\ufeff${(await readFile(at(`ca/${name}`), 'utf8')).replaceAll('\n', '\r\n')}`);
+    await writeFile(at(name), texts.get(name) ?? '');
+  }
+  const load = async () => {
     const files = await loadTls({ ca: at('ca.crt'), certificate: at('n1.crt'), key: at('n1.key') });
-    assert.equal(await ownFault(files), undefined);
-    assert.match(await certs('show ./n1.crt'), /^0 .*ledgerline-node/s);
-    const told = { changed: () => undefined, failed: () => undefined };
-    await RevokedList.open(at('crl.pem'), { ca: String(files.ca), ...told });
+    await RevokedList.open(at('crl.pem'), { ca: String(files.ca), changed: () => undefined, failed: () => undefined });
+    return files;
+  };
+  assert.equal(await ownFault(await load()), undefined);
+  assert.match(await certs('show ./n1.crt'), /^0 .*ledgerline-node/s);
+  for (const [name, text] of texts) {
+    await writeFile(at(name), text, 'utf16le');
+    await assert.rejects(load(), new RegExp(`${name}: it is not UTF-8: save the file as UTF-8`));
+    await writeFile(at(name), text);
   }
 });
 

@@ -202,15 +202,11 @@ test('a key file is hexadecimal or base64, as any editor saves it', async (t) =>
     return readKeyFile(join(site.path, 'key'));
   };
   const utf16 = Buffer.from(`\ufeff${hex}\r\n`, 'utf16le');
-  for (const content of [
-    hex,
-    `\ufeff${hex.toUpperCase()}\r\n`,
-    `${Buffer.from(KEY).toString('base64')}\n`,
-    utf16,
-    Buffer.from(utf16).swap16(),
-  ])
+  for (const content of [hex, `\ufeff${hex.toUpperCase()}\r\n`, `${Buffer.from(KEY).toString('base64')}\n`])
     assert.deepEqual(await read(content), KEY);
-  for (const content of ['', hex.slice(1), `${hex}00`, hex.slice(0, 43), `${hex}\n${hex}`, KEY, hex + ' '.repeat(2000)])
+  for (const content of [utf16, Buffer.from(utf16).swap16()]) await refused(read(content), 'KEY', /save the file as UTF-8/);
+  await refused(read(KEY), 'KEY', /key file/);
+  for (const content of ['', hex.slice(1), `${hex}00`, hex.slice(0, 43), `${hex}\n${hex}`, hex + ' '.repeat(2000)])
     await refused(read(content), 'KEY', /^the key file \S+ must contain only a 32-byte key/);
   await refused(readKeyFile(join(site.path, 'absent')), 'KEY', /cannot read/);
 });

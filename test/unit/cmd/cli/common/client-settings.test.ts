@@ -66,9 +66,11 @@ test('an explicitly specified configuration file must exist', async () => {
   await assert.rejects(clientSettings({ config: join(directory, 'absent.yaml') }, {}), /absent\.yaml: cannot be read/);
 });
 
-test('a configuration file may be in UTF-16, as PowerShell writes it', async () => {
+test('a configuration file is UTF-8, with or without a byte-order mark', async () => {
   const path = join(directory, 'utf16.yaml');
   await writeFile(path, iconv.encode('url: ledgerline://größe:1\r\n', 'utf-16le', { addBOM: true }));
+  await assert.rejects(clientSettings({ config: path }, {}), /utf16\.yaml: .*save the file as UTF-8/);
+  await writeFile(path, '\ufeffurl: ledgerline://größe:1\r\n');
   assert.equal((await clientSettings({ config: path }, {})).url, 'ledgerline://größe:1');
 });
 

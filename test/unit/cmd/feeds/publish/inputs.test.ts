@@ -94,9 +94,11 @@ test('only Kafka needs a newer Node.js', () => {
   }
 });
 
-test('credentials are read in the encodings that editors write', async (context) => {
+test('credentials are UTF-8, with or without a byte-order mark', async (context) => {
   const text = '{\r\n  "username": "ledger",\r\n  "password": " p#ä:ss "\r\n}\r\n';
-  for (const content of [text, `\ufeff${text}`, Buffer.from(`\ufeff${text}`, 'utf16le')])
+  for (const encoding of ['utf16le', 'latin1'] as const)
+    await assert.rejects(readCredentials(await fileWith(context, Buffer.from(text, encoding)), 'kafka'), /save the file as UTF-8/);
+  for (const content of [text, `\ufeff${text}`])
     assert.deepEqual(await readCredentials(await fileWith(context, content), 'kafka'), {
       ...{ kind: 'password', username: 'ledger', password: ' p#ä:ss ', mechanism: 'SCRAM-SHA-512' },
     });

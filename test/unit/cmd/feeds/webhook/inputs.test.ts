@@ -44,15 +44,14 @@ test('`webhook secret` prints a new secret, with which the reference library ver
 
 test('a secret file is read as editors and shells write it', async (context) => {
   const [old, next] = [secretOf(OLD), secretOf(NEW)];
+  for (const content of [`${old}\n${next}\n`, `\ufeff${old}\r\n\r\n  ${next}\t`, `${old}${next}\n`])
+    assert.deepEqual(await keysIn(context, content), [OLD, NEW]);
   for (const content of [
-    `${old}\n${next}\n`,
-    `\ufeff${old}\r\n\r\n  ${next}\t`,
-    `${old}${next}\n`,
     utf16(`\ufeff${old}\r\n${next}\r\n`),
     utf16(`\ufeff${old}\r\n${next}\r\n`).swap16(),
     Buffer.concat([Buffer.from(`${old}\n`), utf16(`${next}\r\n`)]),
   ])
-    assert.deepEqual(await keysIn(context, content), [OLD, NEW]);
+    await assert.rejects(keysIn(context, content), usage(/save the file as UTF-8/));
   assert.deepEqual(await keysIn(context, secretOf(Buffer.alloc(64))), [Buffer.alloc(64)]);
 });
 

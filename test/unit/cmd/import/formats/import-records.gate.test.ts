@@ -112,20 +112,9 @@ test('a row before the second header is a payment unless it is a title', async (
   assert.deepEqual(await lines('Account;1\nid;n\na;1\nid;n\nb;2\n'), ['a {"id":"a","n":"1"}', 'b {"id":"b","n":"2"}']);
 });
 
-test('in a file that is declared as UTF-8, a line that is not is a bad line', async () => {
-  const declared = { encoding: 'utf-8', skipBad: true };
-  const bytes = Buffer.concat([Buffer.from('id,t\n1,ü\n2,'), iconv.encode('ü', 'windows-1252'), Buffer.from('\n3,x\n')]);
-  assert.deepEqual(await lines(bytes, declared), ['1 {"id":"1","t":"ü"}', '3! not UTF-8', '3 {"id":"3","t":"x"}']);
-  await assert.rejects(lines(bytes), /line 3 is not UTF-8/);
-  assert.deepEqual(await lines(Buffer.concat([Buffer.from('{"id":"ü"}\n{"id":"'), Buffer.of(0xff), Buffer.from('"}\n')]), declared), [
-    'ü {"id":"ü"}',
-    '2! not UTF-8',
-  ]);
-});
-
 test('a header that cannot be decoded is rejected, even when bad lines are skipped', async () => {
   const bytes = iconv.encode('id;Сумма\n1;5\n', 'windows-1251');
-  await assert.rejects(lines(bytes, { encoding: 'utf-8', skipBad: true }), /line 1, the header, is in another encoding/);
+  await assert.rejects(lines(bytes, { encoding: 'utf-8', skipBad: true }), /line 1 is not UTF-8/);
 });
 
 test('an empty or header-only file has no records', async () => {
