@@ -121,9 +121,9 @@ function rowAt(bytes: Buffer, start: CsvStart): (Candidate | BrokenLine)[] {
 function checkNoneSkipped(attempts: readonly (Candidate | BrokenLine)[], first: Candidate | undefined, options: LayoutOptions): void {
   const names = options.headerLine === 0 ? [] : options.keyFields.filter((name) => name !== '*').map((name) => name.trim().toLowerCase());
   const isSplit = (line: number): boolean => attempts.some((row) => row.line === line && 'cells' in row && row.cells.length > 1);
-  for (const broken of attempts.filter((attempt) => 'reason' in attempt)) {
-    const { line, text, reason } = broken;
-    if (line > (first?.line ?? line) || isSplit(line) || !names.every((name) => text.toLowerCase().includes(name))) continue;
+  const hasName = (text: string): boolean => names.length === 0 || names.some((name) => text.toLowerCase().includes(name));
+  for (const { line, text, reason } of attempts.filter((attempt) => 'reason' in attempt)) {
+    if (line > (first?.line ?? line) || isSplit(line) || !hasName(text)) continue;
     throw usageError(`${options.file}: line ${line}: ${reason}`, 'correct the line, or name the header with --header-line and --delimiter');
   }
 }

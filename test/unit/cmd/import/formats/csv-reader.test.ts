@@ -86,7 +86,7 @@ test('a file gives the keys and data of 0.8.0, or is refused', async () => {
       (error: Error) => error.message,
     );
     if (expected === null) assert.equal(typeof found, 'string', line);
-    else if (typeof found === 'string') assert.match(found, /line \d+: .*quote|no line has the column/, line);
+    else if (typeof found === 'string') assert.match(found, /line \d+: .*quote/, line);
     else assert.deepEqual(found, expected, line);
     if (typeof found !== 'string') same++;
   }
