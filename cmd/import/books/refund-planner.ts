@@ -60,10 +60,12 @@ export class RefundPlanner {
     }
     const plan = (row.links && planExported(row, row.links, originals)) ?? (await this.#planNamed(row, [...originals.values()]));
     const [operations] = plan.requests;
-    const reason = operations === undefined ? (row.links?.needsLinks ? 'UNKNOWN_TRANSFER' : undefined) : excessOf(operations, row);
+    const reason = operations === undefined ? 'UNKNOWN_TRANSFER' : excessOf(operations, row);
     if (reason === undefined || !(await isUnused(row.key, this.#file, this.#client))) return plan;
-    const cause = operations === undefined ? MISMATCH : 'it exceeds what is left of its original';
-    const text = `it is not sent, because ${cause} in the ledger. Correct that, and import it under the same id`;
+    const text =
+      operations === undefined
+        ? `it is not sent, because ${plan.unlinked ?? MISMATCH}. Correct that and import it under the same id, or remove the row's link to post a plain transfer`
+        : 'it is not sent, because it exceeds what is left of its original in the ledger. Correct that, and import it under the same id';
     return { requests: [], withheld: { reason, text } };
   }
 

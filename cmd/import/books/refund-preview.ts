@@ -1,5 +1,5 @@
-// For `--dry-run`: reports the refunds that would be posted as plain transfers, or not at all. It assumes that every
-// other row commits.
+// For `--dry-run`: reports the refunds that would not be sent, or are plain transfers. It assumes that every other row
+// commits.
 import { LINKS } from '#model/outcome.js';
 import type { ImportClient } from '../records/import-client.ts';
 import { isUnused, type PredictedDeclines } from './predicted-declines.ts';

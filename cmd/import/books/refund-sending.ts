@@ -4,7 +4,7 @@ import { type AccountDecline, LedgerlineError } from '@ledgerline/client';
 import { LINKS } from '#model/outcome.js';
 import { ignoring } from '../../shared/assets.ts';
 import type { ImportClient } from '../records/import-client.ts';
-import type { PredictedDecline } from './predicted-declines.ts';
+import { isUnused, type PredictedDecline } from './predicted-declines.ts';
 import { movesSame } from './refund-matching.ts';
 import type { Operation } from './refund-plan.ts';
 import { RefundPlanner, readTransaction } from './refund-planner.ts';
@@ -13,7 +13,7 @@ import type { ReversedRows } from './reversed-rows.ts';
 import type { RowFile } from './row-file.ts';
 import { type FileTransfer, type RequestOptions, requestOf } from './transfer-rows.ts';
 
-/** After these refusals, a refund is sent as a plain transfer. Earlier releases may have committed it as one. */
+/** After these refusals, a refund whose id is used is sent as a plain transfer, as earlier releases committed it. */
 const PLAIN_AFTER_CODES = ['KEY_REUSED', 'FORBIDDEN', 'INVALID', 'TOO_LARGE'];
 
 export type RowResult =
@@ -50,6 +50,8 @@ export class RefundSender {
         return result;
       }
       if (refusal.code !== 'KEY_REUSED') {
+        // A plain transfer would leave the original refundable.
+        if (await isUnused(row.key, this.#file, this.#options.client)) return result;
         cause ??= refusal.message;
         break;
       }

@@ -32,7 +32,7 @@ interface Case {
   readonly warning?: RegExp;
 }
 
-const PLAIN = /plain transfer.*does not match/;
+const MISMATCH = { declined: ['UNKNOWN_TRANSFER'], warning: /not sent, because it does not match/ };
 const EXCESS = /not sent, because it exceeds/;
 const CASES: Readonly<Record<string, Case>> = {
   'a part': { rows: [PAY, 'r p: shop bank 60'], left: [40n] },
@@ -59,11 +59,11 @@ const CASES: Readonly<Record<string, Case>> = {
   },
   'parts of two payments': { rows: [PAY, 'q: bank fees 9', 'r p q: shop bank 60, fees bank 2'], left: [40n] },
   'two payments in one sum': { rows: [PAY, 'q: bank shop 9', 'r p q: shop bank 109'], left: [0n] },
-  'unknown shares of two payments': { rows: [PAY, 'q: bank shop 9', 'r p q: shop bank 5'], left: [100n], warning: PLAIN },
+  'unknown shares of two payments': { rows: [PAY, 'q: bank shop 9', 'r p q: shop bank 5'], left: [100n], ...MISMATCH },
   'a part that is undone': { rows: [PAY, 'r p: shop bank 60', 'u r: bank shop 60', 's p: shop bank 70'], left: [30n] },
-  'a part that is partly undone': { rows: [PAY, 'r p: shop bank 60', 'u r: bank shop 10'], left: [40n], warning: PLAIN },
-  'another account': { rows: [PAY, 'r p: shop alice 60'], left: [100n], warning: PLAIN },
-  'the wrong direction': { rows: [PAY, 'r p: bank shop 60'], left: [100n], warning: PLAIN },
+  'a part that is partly undone': { rows: [PAY, 'r p: shop bank 60', 'u r: bank shop 10'], left: [40n], ...MISMATCH },
+  'another account': { rows: [PAY, 'r p: shop alice 60'], left: [100n], ...MISMATCH },
+  'the wrong direction': { rows: [PAY, 'r p: bank shop 60'], left: [100n], ...MISMATCH },
   'an unknown payment': {
     rows: [PAY, 'r q: shop bank 60'],
     left: [100n],
@@ -158,4 +158,26 @@ test('a file whose refunds were imported as plain transfers moves nothing', asyn
   assert.match((await load('--transfers --force --dry-run', content)).notes, /line 3: .*plain transfer.*an earlier import/);
   const { duplicates, declined } = await load('--transfers --force', content);
   assert.deepEqual([duplicates, declined, await offset()], [4, [], before]);
+});
+
+test('a row that does not match its payment is a duplicate if it was imported as a plain transfer', async (context) => {
+  const { load, offset } = await setUp(context);
+  const content = CSV.replace('shop,bank,60', 'shop,alice,60');
+  await load('--transfers', content.replace(/,p$/m, ','));
+  const before = await offset();
+  const { duplicates, declined } = await load('--transfers', content);
+  assert.deepEqual([duplicates, declined, await offset()], [2, [], before]);
+});
+
+test('a refund that a grant forbids is not posted as a plain transfer', async (context) => {
+  const { testing, accounts, balance } = await setUp(context);
+  const ids = ['bank', 'shop'];
+  await accounts.grant({ key: 'grant', name: 'job', keyPrefix: 'job:', debit: ids, credit: ids, read: ids });
+  await accounts.transfer({ key: 'job:p', from: 'bank', to: 'shop', amount: 100n });
+  await using scoped = await Ledgerline.connect(testing.url, { onBehalfOf: { name: 'job', role: 'scoped' } });
+  const view = scoped.accounts();
+  context.mock.method(scoped, 'accounts', () => view);
+  context.mock.method(view, 'reverse', () => Promise.reject(new LedgerlineError('FORBIDDEN', 'the grant does not cover it')));
+  await assert.rejects(runImporter(scoped, '--transfers --key-prefix job:', CSV.replace('p,bank,shop,100,\n', '')), /does not cover it/);
+  assert.equal(await balance('shop'), 100n);
 });
