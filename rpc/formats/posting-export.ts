@@ -1,6 +1,6 @@
 // The formats of `accounts export`: CSV and NDJSON with one record for each posting, and an hledger journal. A leg is
 // two postings, its debit and then its credit, so that `import --postings` pairs them into the same legs.
-import type { AccountTransaction, TransactionRef } from '@ledgerline/client';
+import type { AccountBalance, AccountTransaction, Tags, TransactionRef } from '@ledgerline/client';
 import { assetCode, decimalText, hasKnownDecimals } from './amounts.ts';
 import { escapedLine } from './printable.ts';
 import { BYTE_ORDER_MARK, referenceText, reversibleCell } from './statement-csv.ts';
@@ -13,6 +13,16 @@ const POSTING_COLUMNS = [...BASE_POSTING_COLUMNS, 'reverses', 'description', 'pa
  * them as plain transfers rejects the file, and prints this name.
  */
 export const REFUND_MARKER = 'import:needs-0.6.0';
+/**
+ * Marks opening balances and the entries of a filtered export, which would count money twice or use up the key of a
+ * whole transaction. It is an invalid tag like `REFUND_MARKER`, so earlier importers reject these rows too.
+ */
+export const REPORT_MARKER = 'import:report-only';
+const OPENING = 'opening-balances';
+/** The journal's counterparts of the opening balances, and of the accounts that a filter omits. */
+const [OPENING_ACCOUNT, OUTSIDE_ACCOUNT] = ['equity:opening balances', 'equity:other accounts'];
+/** The names by which hledger recognizes revenues and expenses. */
+const INCOME_STATEMENT_ACCOUNT = /^(?:income|revenue|expense)s?(?::|$)/i;
 /** Every posting of a transaction repeats its description, which must also fit in a cell of a spreadsheet. */
 export const DESCRIPTION_BYTES_MAX = 16_384;
 const NUMBER_COLUMNS: readonly string[] = ['amount', 'units', 'offset', 'leg'];
@@ -30,24 +40,69 @@ type Exported = AccountTransaction & { readonly originalLegs?: ReadonlyMap<numbe
 type JournalSigns = 'debit-positive' | 'credit-positive';
 
 export interface EntryOptions {
-  /** The calendar day of the transaction's value date. */
+  /** The calendar day of the value date. */
   readonly day: string;
   readonly signs?: JournalSigns | undefined;
+  /** Selects the accounts whose postings are written. Default: all. */
+  readonly selects?: ((account: Pick<AccountBalance, 'id' | 'asset'>) => boolean) | undefined;
+}
+
+export interface OpeningOptions extends EntryOptions {
+  /** The last instant before the period. */
+  readonly effectiveAt: number;
+  /** The last transaction that the export includes. */
+  readonly offset: number;
 }
 
 export interface ExportFormat {
   readonly header: string;
+  /** The text before the opening balances. */
+  readonly openingHeader: (options: OpeningOptions) => string;
+  readonly opening: (account: AccountBalance, options: OpeningOptions) => string;
   readonly text: (transaction: Exported, options: EntryOptions) => string;
 }
 
 export const EXPORT_FORMATS: Readonly<Record<'csv' | 'ndjson' | 'hledger', ExportFormat>> = {
-  csv: {
-    header: `${BYTE_ORDER_MARK}${POSTING_COLUMNS.join(',')}\r\n`,
-    text: (transaction) => postingsOf(transaction).map(csvRow).join(''),
+  csv: rowFormat(`${BYTE_ORDER_MARK}${POSTING_COLUMNS.join(',')}\r\n`, csvRow),
+  ndjson: rowFormat('', jsonLine),
+  hledger: {
+    header: 'decimal-mark .\n',
+    // hledger infers the amount that balances the entry.
+    openingHeader: ({ day }) => `\n${day} ${OPENING}\n    ; ${REPORT_MARKER}\n    ${OPENING_ACCOUNT}\n`,
+    // The result of earlier periods is equity, so that the income statement covers only this one.
+    opening: ({ id, asset, balance }, { signs }) =>
+      INCOME_STATEMENT_ACCOUNT.test(id) ? '' : `${journalLine(amountOf(id, asset, creditSignOf(signs) * balance))}\n`,
+    text: journalEntry,
   },
-  ndjson: { header: '', text: (transaction) => postingsOf(transaction).map(jsonLine).join('') },
-  hledger: { header: 'decimal-mark .\n', text: journalEntry },
 };
+
+function rowFormat(header: string, row: (posting: Posting) => string): ExportFormat {
+  return {
+    header,
+    openingHeader: () => '',
+    opening: (account, options) => row(openingPosting(account, options)),
+    text: (transaction, { selects }) =>
+      postingsOf(transaction, { selects })
+        .filter(({ account, asset }) => selects?.({ id: account, asset }) ?? true)
+        .map(row)
+        .join(''),
+  };
+}
+
+function openingPosting({ id, asset, balance }: AccountBalance, { effectiveAt, offset }: OpeningOptions): Posting {
+  const date = new Date(effectiveAt).toISOString();
+  const entry = { tags: { [REPORT_MARKER]: 'true' }, type: OPENING, offset, timestamp: date };
+  const links = { reverses: [], description: '', partlyReverses: [], reinstates: [], refundedLeg: null, leg: 0 };
+  return { id: OPENING, date, ...amountOf(id, asset, balance), ...entry, ...links };
+}
+
+function amountOf(account: string, asset: string, units: bigint) {
+  return { account, amount: hasKnownDecimals(asset) ? decimalText(units, asset) : null, units: String(units), asset };
+}
+
+function creditSignOf(signs: JournalSigns | undefined): bigint {
+  return signs === 'debit-positive' ? -1n : 1n;
+}
 
 type Posting = ReturnType<typeof postingsOf>[number];
 
@@ -62,11 +117,13 @@ function needsMarker({ partlyReverses, reinstates, refundedLegs }: AccountTransa
   return (partlyReverses ?? reinstates ?? refundedLegs) !== undefined;
 }
 
-function postingsOf(transaction: Exported, creditSign = 1n) {
+/** Both postings of each leg that has a selected account. */
+function postingsOf(transaction: Exported, { signs, selects }: Omit<EntryOptions, 'day'>) {
+  const creditSign = creditSignOf(signs);
   const { effectiveAt, legs, assets, tags = {}, type, offset, timestamp, reverses, partlyReverses = [], reinstates = [] } = transaction;
   const head = { id: referenceText(transaction), date: new Date(effectiveAt).toISOString() };
   const tail = {
-    tags: needsMarker(transaction) ? { ...tags, [REFUND_MARKER]: 'true' } : tags,
+    tags: { ...tags, ...(needsMarker(transaction) && { [REFUND_MARKER]: 'true' }), ...(selects && { [REPORT_MARKER]: 'true' }) } as Tags,
     type,
     offset,
     timestamp: new Date(timestamp).toISOString(),
@@ -78,11 +135,12 @@ function postingsOf(transaction: Exported, creditSign = 1n) {
   const posting = (account: string, units: bigint, at: number) => {
     const refunded = transaction.originalLegs?.get(at);
     const refundedLeg = refunded === undefined ? null : { id: referenceText(refunded.original), leg: refunded.leg };
-    const asset = assets[account] ?? '';
-    const amount = hasKnownDecimals(asset) ? decimalText(units, asset) : null;
-    return { ...head, account, amount, units: String(units), asset, ...tail, refundedLeg, leg: at };
+    return { ...head, ...amountOf(account, assets[account] ?? '', units), ...tail, refundedLeg, leg: at };
   };
-  return legs.flatMap(({ from, to, amount }, at) => [posting(from, -creditSign * amount, at), posting(to, creditSign * amount, at)]);
+  const isSelected = (id: string): boolean => selects?.({ id, asset: assets[id] ?? '' }) ?? true;
+  return legs.flatMap(({ from, to, amount }, at) =>
+    isSelected(from) || isSelected(to) ? [posting(from, -creditSign * amount, at), posting(to, creditSign * amount, at)] : [],
+  );
 }
 
 function csvRow(posting: Posting): string {
@@ -96,17 +154,19 @@ function jsonLine(posting: Posting): string {
   return `${escapedLine(JSON.stringify(posting))}\n`;
 }
 
-function journalEntry(transaction: AccountTransaction, { day, signs }: EntryOptions): string {
-  const postings = postingsOf(transaction, signs === 'debit-positive' ? -1n : 1n);
+function journalEntry(transaction: AccountTransaction, { day, signs, selects }: EntryOptions): string {
+  const postings = postingsOf(transaction, { signs, selects });
+  if (postings.length === 0) return '';
   const names = needsMarker(transaction) ? (['reverses', 'partlyReverses', 'reinstates'] as const) : [];
   const links = names.flatMap((name) => (postings[0]?.[name] ?? []).map((id) => [name, id] as const));
   const tags = [...Object.entries(transaction.tags ?? {}), ...links].map(
     ([name, value]) => `    ; ${encoded(name, /[ ,]/g)}:${encoded(value, /,/g)}\n`,
   );
   const written = new Set<string>();
-  const lines = postings.map(({ account, amount, units, asset, leg }) => {
-    const code = encoded(assetCode(asset), /[";]/g);
-    const line = `    ${encoded(account, /^[([*!;]/g)}  ${amount ?? units} ${/^[\p{L}\p{Sc}]+$/u.test(code) ? code : `"${code}"`}`;
+  if (selects !== undefined) tags.push(`    ; ${REPORT_MARKER}\n`);
+  const lines = postings.map((posting) => {
+    const { account, asset, leg } = posting;
+    const line = journalLine((selects?.({ id: account, asset }) ?? true) ? posting : { ...posting, account: OUTSIDE_ACCOUNT });
     // Without the comment, an import could not distinguish an equal leg from a copy.
     const comment = written.has(line) ? `  ; leg ${leg}` : '';
     written.add(line);
@@ -114,6 +174,11 @@ function journalEntry(transaction: AccountTransaction, { day, signs }: EntryOpti
   });
   const note = postings[0]?.description ? ` | ${postings[0].description}` : '';
   return `\n${day} (${encoded(postings[0]?.id ?? '', /\)/g)}) ${encoded(transaction.type + note, /;/g)}\n${tags.join('')}${lines.join('')}`;
+}
+
+function journalLine({ account, amount, units, asset }: ReturnType<typeof amountOf>): string {
+  const code = encoded(assetCode(asset), /[";]/g);
+  return `    ${encoded(account, /^[([*!;]/g)}  ${amount ?? units} ${/^[\p{L}\p{Sc}]+$/u.test(code) ? code : `"${code}"`}`;
 }
 
 /** A journal has no escapes, so characters that would end a field or change its meaning are percent-encoded. */

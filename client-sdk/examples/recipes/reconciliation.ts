@@ -3,27 +3,28 @@ import type { Accounts } from '@ledgerline/client';
 
 /** `amount` is positive for money that the bank received. */
 export type BankLine = { readonly reference: string; readonly amount: bigint };
+type Period = { readonly since: Date; readonly until: Date };
 
 /** Returns the references whose sums differ. A side without such a line has `undefined`. */
-export async function reconcile(accounts: Accounts, period: { since: Date; until: Date }, lines: Iterable<BankLine>) {
+export async function reconcile(accounts: Accounts, period: Period, lines: Iterable<BankLine>, bankId = 'bank') {
   const sums = new Map<string, { bank?: bigint; ledger?: bigint }>();
   const add = (reference: string, side: 'bank' | 'ledger', amount: bigint): void => {
     const sum = sums.get(reference);
     sums.set(reference, { ...sum, [side]: (sum?.[side] ?? 0n) + amount });
   };
   for (const { reference, amount } of lines) add(reference, 'bank', amount);
-  for await (const { key, tags, offset, amount } of accounts.statement('bank', { ...period, by: 'effectiveAt' })) {
+  for await (const { key, tags, offset, amount } of accounts.statement(bankId, { ...period, by: 'effectiveAt' })) {
     const reference =
       tags?.reference ?? (typeof key === 'string' ? key.replace(/^settle\d+:/, '') : `offset ${offset}`);
-    add(reference, 'ledger', -amount); // a deposit debits `bank`
+    add(reference, 'ledger', -amount); // a deposit debits the bank account
   }
   const differences = [...sums].filter(([, { bank = 0n, ledger = 0n }]) => bank !== ledger);
   return differences.map(([reference, { bank, ledger }]) => ({ reference, bank, ledger }));
 }
 
 /** The amount that the ledger expects in the bank account just before this time. */
-export async function expectedAtBank(accounts: Accounts, time: Date): Promise<bigint> {
-  return -((await accounts.get('bank', { effectiveBefore: time }))?.balance ?? 0n);
+export async function expectedAtBank(accounts: Accounts, time: Date, bankId = 'bank'): Promise<bigint> {
+  return -((await accounts.get(bankId, { effectiveBefore: time }))?.balance ?? 0n);
 }
 
 /** The total balance of all wallets, read at one offset while payments continue. */

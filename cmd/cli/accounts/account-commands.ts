@@ -154,6 +154,9 @@ export const TRANSACTIONS = command('transactions', 'Print account transactions 
 export const EXPORT = command('export', 'Print every posting with its value date, key, tags and asset', {
   since: text('First value date, inclusive, e.g. 2026-01-01'),
   until: text('Last value date, exclusive'),
+  'opening-balances': toggle('Begin with the balance of each account before --since'),
+  asset: text('Only accounts with this asset, e.g. EUR or EUR/2'),
+  prefix: PREFIX,
   tag: TAG_FILTER,
   signs: {
     type: 'string',

@@ -1,8 +1,9 @@
-// `ledgerline accounts export`: streams every posting of a partition in log order, selected by value date and by tag.
+// `ledgerline accounts export`: streams every posting of a partition in log order, selected by value date, account and
+// tag, optionally after the opening balances.
 
-import type { Accounts } from '@ledgerline/client';
-import { decimalText } from '../../../rpc/formats/amounts.ts';
-import { descriptionOf, EXPORT_FORMATS } from '../../../rpc/formats/posting-export.ts';
+import type { Account, Accounts } from '@ledgerline/client';
+import { assetCode, decimalText } from '../../../rpc/formats/amounts.ts';
+import { descriptionOf, type EntryOptions, EXPORT_FORMATS } from '../../../rpc/formats/posting-export.ts';
 import { escapedText } from '../../../rpc/formats/printable.ts';
 import { type TimeZone, UTC, wallClockAt } from '../../../rpc/formats/time-zone.ts';
 import { type CommandError, type ExitCode, usageError } from '../../shared/exit.ts';
@@ -28,35 +29,70 @@ export async function runExport(args: ArgumentsOf<typeof EXPORT>, context: Comma
   const isJournal = args.output === 'hledger';
   if (!isJournal && args.signs !== undefined) throw usageError('--signs applies only to -o hledger', 'omit it');
   const tags = parseTags(args.tag);
+  if (args.openingBalances && args.since === undefined)
+    throw usageError('--opening-balances needs --since', 'name the first day of the period');
+  if (args.openingBalances && args.tag?.length)
+    throw usageError('--opening-balances cannot be combined with --tag', 'balances have no tags: select accounts with --prefix or --asset');
+  const selects = selectionOf(args);
+  const entryAt = (time: number): EntryOptions => ({
+    day: wallClockAt(time, timeZone).toISOString().slice(0, 10),
+    signs: args.signs,
+    selects,
+  });
   const { streams, writeBytes, isStdoutTerminal } = context;
   const write = async (text: string): Promise<void> => {
     if (isStdoutTerminal) streams.out(escapedText(text.replaceAll('\r\n', '\n')));
     else await (writeBytes === undefined ? streams.out(text) : writeBytes(Buffer.from(text)));
   };
-  return withReport({ ...args, output: 'table' }, context, async ({ accounts, render, progress, signal }) => {
+  return withReport({ ...args, output: 'table' }, context, async ({ ledger, accounts, render, progress, signal }) => {
     if (isJournal && args.signs === undefined) throw await missingSignsError(accounts, signal);
+    if (selects !== undefined) await checkSelection(accounts.list({ prefix: args.prefix, signal }), selects);
+    // Both reads end at one offset, so that they agree while backdated postings commit.
+    const offset = await ledger.committedOffset({ partition: accounts.partition, signal });
     // A posting may be backdated by any amount, so only the start of the range narrows the read.
     const start = since > FUTURE_DATE_MS_MAX ? new Date(since - FUTURE_DATE_MS_MAX) : undefined;
     let text = format.header;
+    const append = async (part: string): Promise<void> => {
+      text += part;
+      if (text.length < CHUNK_CHARACTERS) return;
+      if (isStdoutTerminal) progress.clear();
+      await write(text);
+      text = '';
+    };
+    if (args.openingBalances) {
+      const options = { ...entryAt(since - 1), effectiveAt: since - 1, offset };
+      const past = { prefix: args.prefix, effectiveBefore: new Date(since), asOf: offset, onProgress: progress.onProgress, signal };
+      text += format.openingHeader(options);
+      for await (const account of accounts.list(past))
+        if (account.balance !== 0n && (selects?.(account) ?? true)) await append(format.opening(account, options));
+    }
     let omitted = 0;
     const originalLegs = new OriginalLegs(accounts, signal);
-    for await (const transaction of accounts.transactions({ tags, since: start, signal })) {
+    for await (const transaction of accounts.transactions({ tags, since: start, until: offset + 1, signal })) {
       const { effectiveAt, legs } = transaction;
       progress.showText(() => searchProgressText(transaction, timeZone));
       originalLegs.note(transaction);
       if (legs.length === 0 || effectiveAt < since || effectiveAt >= until) continue;
-      if (descriptionOf(transaction) === undefined) omitted++;
       const exported = transaction.refundedLegs ? { ...transaction, originalLegs: await originalLegs.of(transaction) } : transaction;
-      text += format.text(exported, { day: wallClockAt(effectiveAt, timeZone).toISOString().slice(0, 10), signs: args.signs });
-      if (text.length < CHUNK_CHARACTERS) continue;
-      if (isStdoutTerminal) progress.clear();
-      await write(text);
-      text = '';
+      const entry = format.text(exported, entryAt(effectiveAt));
+      if (entry !== '' && descriptionOf(transaction) === undefined) omitted++;
+      await append(entry);
     }
     progress.clear();
     await write(text);
     if (omitted > 0) render.note(`warning: the data of ${omitted} transactions is not exported, because it is binary or too long`);
   });
+}
+
+function selectionOf({ prefix, asset }: Pick<ArgumentsOf<typeof EXPORT>, 'prefix' | 'asset'>): EntryOptions['selects'] {
+  if (prefix === undefined && asset === undefined) return undefined;
+  return (account) => account.id.startsWith(prefix ?? '') && [undefined, account.asset, assetCode(account.asset)].includes(asset);
+}
+
+/** A misspelled filter would give an empty file, which looks like a month without postings. */
+async function checkSelection(listed: AsyncIterable<Account>, selects: (account: Account) => boolean): Promise<void> {
+  for await (const account of listed) if (selects(account)) return;
+  throw usageError('no account matches --prefix and --asset', 'find the ids and assets with `ledgerline accounts tree`');
 }
 
 /** Books can follow either convention, and the wrong one shows a loss as a profit. */

@@ -1,7 +1,7 @@
 // Prepares the file of `import --accounts`, `--transfers` or `--postings`: detects the format, and finds the columns.
 
 import type { Accounts } from '@ledgerline/client';
-import { BASE_POSTING_COLUMNS } from '../../../rpc/formats/posting-export.ts';
+import { BASE_POSTING_COLUMNS, REPORT_MARKER } from '../../../rpc/formats/posting-export.ts';
 import { originalText } from '../../../rpc/formats/statement-csv.ts';
 import { Assets } from '../../shared/assets.ts';
 import { usageError } from '../../shared/exit.ts';
@@ -139,7 +139,7 @@ export async function prepareRowFile(
   return (client) => {
     const misread = new MisreadRecords({ ...plan, ...values, name: source.name, encoding: fileFormat.encoding, counts, keyFields, client });
     const recordsIn = (input: Pick<ImportInput, 'read'>) => () => {
-      const read = importRecords(input.read(), fileFormat);
+      const read = refusingReports(importRecords(input.read(), fileFormat), source.name);
       const records = origin === 'export' ? unescaped(read) : read;
       // The id of an account is not an idempotency key.
       return kind === 'accounts' ? records : misread.without(records);
@@ -195,6 +195,22 @@ function checkHeader(
   const { amounts } = COLUMNS[kind];
   if (amounts.length === 0 || amounts.some((name) => count(columns.get(name)) > 0)) return;
   refuse(amounts.join("' or '"), 'pass --column amount=HEADER for decimals such as 12.00, or --column units=HEADER for the smallest unit');
+}
+
+/** Throws at a row of an export that is only a report. No flag skips it. hledger prints the mark as a comment. */
+async function* refusingReports(records: AsyncIterable<readonly ImportLine[]>, file: string): AsyncGenerator<readonly ImportLine[]> {
+  const isMarked = ({ tags, comment }: Readonly<Record<string, unknown>>): boolean =>
+    (typeof tags === 'string' ? tags.includes(`"${REPORT_MARKER}":`) : REPORT_MARKER in Object(tags)) ||
+    String(comment).split('\n').includes(REPORT_MARKER);
+  for await (const items of records) {
+    const marked = items.find((item) => item.kind === 'record' && item.data.includes(REPORT_MARKER) && isMarked(Object(item.value)));
+    if (marked !== undefined)
+      throw usageError(
+        `${file}: line ${marked.line}: this export has opening balances or only some accounts, so importing it could count money twice`,
+        'export again without --opening-balances, --asset and --prefix, and import the oldest file first',
+      );
+    yield items;
+  }
 }
 
 /** Removes the apostrophes with which an export prevents formulas. */
