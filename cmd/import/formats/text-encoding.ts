@@ -54,7 +54,7 @@ export async function checkEncoding(file: Bytes, encoding: TextEncoding): Promis
     line += lineEnds(at === -1 ? text : text.slice(0, at));
     if (at === -1) continue;
     throw usageError(
-      `${file.name}: line ${line} is not ${encoding.label}`,
+      `${file.name}: line ${line} is not ${encoding.label}${text[at] === '\0' ? ' text, because it has a zero byte' : ''}`,
       "name the file's encoding: --encoding windows-1252 (Western Europe and the Americas), windows-1250 (Central Europe), windows-1251 (Cyrillic), windows-1254 (Turkish), shift_jis, gbk, macintosh or utf-16 (Excel's Unicode text), for example",
     );
   }

@@ -20,7 +20,7 @@ test('a file that is not in the named encoding is refused in every format, even 
   for (const text of ['id,t\n1,ü\n', '{"id":1}\n{"id":"ü"}\n', '[{"id":1},\n{"id":"ü"}]'])
     for (const flags of [{}, { encoding: 'utf-8' }, { encoding: 'ascii' }])
       await assert.rejects(imported(iconv.encode(text, 'windows-1252'), { ...flags, skipBad: true }), /line 2 is not (UTF-8|ascii)/);
-  await assert.rejects(imported(Buffer.from('id\n1\n', 'utf16le'), { encoding: 'ansi' }), /line 1 is not Windows-1252/);
+  await assert.rejects(imported(Buffer.from('id\n1\n', 'utf16le'), { encoding: 'ansi' }), /line 1 is not Windows-1252 .*zero byte/);
 });
 
 test('a replacement character that is valid UTF-8 is kept in JSON, and is a bad line in CSV', async () => {
