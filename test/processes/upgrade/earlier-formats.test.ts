@@ -103,8 +103,8 @@ test('a cluster of format 4 refuses refunds in parts and sources, and their keys
 
   const content = 'id,from,to,units,reverses\nsale,buyer,seller,100,\npart,seller,buyer,60,sale\n';
   for (const flags of ['--transfers --dry-run', '--transfers'])
-    assert.match((await runImporter(ledger, flags, content)).notes, /line 3: .*plain transfer.*cluster format 5/);
-  assert.equal((await accounts.get('seller'))?.balance, 40n);
+    assert.match((await runImporter(ledger, flags, content)).notes, /line 3: it is not sent.*cluster format 5/);
+  assert.equal((await accounts.get('seller'))?.balance, 100n);
 
   await ledger.finalizeUpgrade();
   for (const call of calls) await call();
