@@ -30,7 +30,7 @@ LONG_FORMS := sim model planted-bugs exhaustive crash-states bit-sweep power-cut
   sim-daily shrink model exhaustive crash-states bit-sweep kill-test kill-points-test chaos-run power-cuts view-test \
   soak replacement-test upgrade-test bad-clients-test console-test archive-test package-test kubernetes-test \
   planted-bugs chaos-planted-bugs chaos-service bench bench-peers bench-transfers bench-archive bench-growth \
-  bench-clients bench-log bench-storage bench-webhook bank chaos-bank strangers chaos crash views replacement packages console-million \
+  bench-clients bench-log bench-storage bench-webhook \
   bench-publish bench-mirror bench-aged bench-refunds bench-reconcile bench-overload release compose-test systemd-test upgrade-keys-test
 
 ### First steps
@@ -364,14 +364,3 @@ bench-log: build
 ## ACCOUNTS=1000000 shortens the last
 bench-storage: build
 	@$(NODE) build/test/bench/storage.js --gib $(GIB) $(if $(ACCOUNTS),--accounts $(ACCOUNTS)) $(if $(TRANSACTIONS),--transactions $(TRANSACTIONS)) $(if $(ONLY),--only $(ONLY))
-
-# Former names, which keep working.
-bank: planted-bugs
-chaos-bank: chaos-planted-bugs
-strangers: bad-clients-test
-chaos: kill-points-test
-crash: kill-test
-views: view-test
-replacement: replacement-test
-packages: package-test
-console-million: console-test

@@ -7,7 +7,7 @@ import { existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync 
 import { availableParallelism } from 'node:os';
 import { dirname, join } from 'node:path';
 
-const BUNDLERS = ['client-sdk/commonjs.mjs', 'client-sdk/testing.mjs', 'client-sdk/released-paths.mjs', 'deploy/bundle.mjs'];
+const BUNDLERS = ['client-sdk/commonjs.mjs', 'client-sdk/testing.mjs', 'deploy/bundle.mjs'];
 /** Everything that the bundlers read or write. The lock file stands for the dependencies. */
 const BUNDLED = [
   ...BUNDLERS,
@@ -18,8 +18,6 @@ const BUNDLED = [
 /** The compiler's default. */
 const CHECKERS_MAX = 4;
 const FINGERPRINT = join('build', '.bundled');
-/** The client's entry point up to 0.2.0. Programs that import the client by its path still use it. */
-const RELEASED_ENTRY = 'client-sdk/dist/index.js';
 
 process.chdir(dirname(import.meta.dirname));
 // `npx ledgerline` in a clone runs this script every time. Keep the existing build, which may be in use.
@@ -33,7 +31,6 @@ if (!existsSync('node_modules/typescript')) {
 // The compiler is faster with no more checkers than cores.
 const projects = process.argv.includes('--all') ? [] : ['cmd/cli', 'log/journal', 'client-sdk/examples'];
 run('node_modules/typescript/bin/tsc', '-b', '--checkers', String(Math.min(CHECKERS_MAX, availableParallelism())), ...projects);
-if (!existsSync(RELEASED_ENTRY)) writeFileSync(RELEASED_ENTRY, "export * from './src/index.js';\n");
 if (!existsSync(FINGERPRINT) || readFileSync(FINGERPRINT, 'utf8') !== fingerprint()) {
   rmSync(FINGERPRINT, { force: true });
   for (const script of BUNDLERS) run(script);

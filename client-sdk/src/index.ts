@@ -40,7 +40,6 @@ export type * from './api/api-account-reads.ts';
 export type * from './api/api-accounts.ts';
 export type * from './api/api-activity.ts';
 export type { ConnectOptions, OnBehalfOf, TlsOptions } from './api/api-connect.ts';
-export type * from './api/api-deprecated.ts';
 export type {
   BuildProgress,
   ConsumeOptions,

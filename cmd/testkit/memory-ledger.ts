@@ -46,8 +46,6 @@ export const memoryLedger: typeof api.memoryLedger = async <Types extends Payloa
     clock: { now: () => clock.now(), advance },
     dropNextResponse: () => faults.dropNextResponse(),
     dropResponses: (during) => faults.dropResponses(during),
-    loseNextAnswer: () => faults.dropNextResponse(),
-    loseAnswers: (during) => faults.dropResponses(during),
     beforeNextCommit: (writer) => faults.addConcurrentWriter(() => writer(ledger)),
     close,
     [Symbol.asyncDispose]: close,

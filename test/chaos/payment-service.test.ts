@@ -111,7 +111,7 @@ describe('the payment service under faults', { concurrency: true }, () => {
     cleanups.after(() => testing.close());
     const service = await startService(cleanups, { LEDGERLINE_URL: testing.url });
     const deposit = (): Promise<unknown> => service.post('deposits', 'lost', { to: 'carol', cents: 100 });
-    assert.deepEqual(await testing.loseAnswers(deposit), { status: 503, body: 'retry with the same Idempotency-Key' });
+    assert.deepEqual(await testing.dropResponses(deposit), { status: 503, body: 'retry with the same Idempotency-Key' });
     assert.deepEqual(await deposit(), { status: 200, body: 'paid' });
     assert.deepEqual((await service.fetch('/balances/carol')).body, { balance: '100', available: '100' });
   });

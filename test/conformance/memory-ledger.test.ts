@@ -19,7 +19,7 @@ for (const { name, options } of sized({ quick: VARIANTS.slice(0, 1), full: VARIA
     return {
       url: testing.url,
       losingAnswer: async (submit) => {
-        testing.loseNextAnswer();
+        testing.dropNextResponse();
         const receipt = await submit();
         assert.equal(receipt.duplicate, true, 'it was retried');
         return receipt;
@@ -93,8 +93,8 @@ withLedger('an error of a concurrent writer reaches the test, and the transactio
 });
 
 withLedger('each lost response belongs to a different transaction, so a retry gets its response', async (testing) => {
-  testing.loseNextAnswer();
-  testing.loseNextAnswer();
+  testing.dropNextResponse();
+  testing.dropNextResponse();
   const duplicates: boolean[] = [];
   for (const key of ['a', 'b', 'c']) duplicates.push((await testing.ledger.submit({ type: 'pay.v1', key, data: '' })).duplicate);
   assert.deepEqual(duplicates, [true, true, false]);
@@ -103,7 +103,7 @@ withLedger('each lost response belongs to a different transaction, so a retry ge
 withLedger('while responses are lost, a submit has an unknown outcome, which its key resolves', async (testing) => {
   const { ledger } = testing;
   const payment = { type: 'pay.v1', key: 'invoice-1', data: '' };
-  await testing.loseAnswers(() =>
+  await testing.dropResponses(() =>
     assert.rejects(ledger.submit(payment, { deadlineMs: 300 }), { outcome: 'unknown', message: /the test ledger dropped the response/ }),
   );
   const { offset, duplicate } = await ledger.submit(payment);

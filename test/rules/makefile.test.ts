@@ -1,35 +1,24 @@
-// `make help` lists every target, former names keep working, and the targets of the hosted workflows do their job.
+// `make help` lists every target, and the targets of the hosted workflows do their job.
 import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { files, ROOT, read, temporaryDirectory } from './repository.ts';
+import { ROOT, read, temporaryDirectory } from './repository.ts';
 
-const FORMER_NAMES = {
-  bank: 'planted-bugs',
-  'chaos-bank': 'chaos-planted-bugs',
-  strangers: 'bad-clients-test',
-  chaos: 'kill-points-test',
-  crash: 'kill-test',
-  views: 'view-test',
-  replacement: 'replacement-test',
-  packages: 'package-test',
-  'console-million': 'console-test',
-};
 /** Without the flags and variables of the make that runs the tests. */
 const env = { PATH: process.env.PATH };
 
 const make = (args: readonly string[], cwd = ROOT): string => execFileSync('make', args, { cwd, env, encoding: 'utf8' });
 const commandsOf = (...args: string[]): string => make(['--dry-run', ...args]);
 
-/** The targets of a Makefile that its help does not list under a heading, other than the former names. */
+/** The targets of a Makefile that its help does not list under a heading. */
 function omittedFromHelp(makefile: string): string[] {
   const directory = temporaryDirectory();
   writeFileSync(join(directory, 'Makefile'), makefile);
   const groups = make(['help'], directory).match(/^\S.*:\n(?: {2}.*\n)+/gm) ?? [];
   const listed = groups.flatMap((group) => group.match(/(?<=^ {2})[\w-]+(?= +\S)/gm) ?? []);
-  return (makefile.match(/^[a-z][\w-]*(?=:)/gm) ?? []).filter((target) => !listed.includes(target) && !(target in FORMER_NAMES));
+  return (makefile.match(/^[a-z][\w-]*(?=:)/gm) ?? []).filter((target) => !listed.includes(target));
 }
 
 test('make help lists every target in a group, and starts with the first steps', () => {
@@ -42,18 +31,6 @@ test('make help lists every target in a group, and starts with the first steps',
 test('make without a target builds', () => {
   assert.equal(commandsOf(), commandsOf('build'));
   assert.match(commandsOf(), /deploy\/build\.mjs --all/);
-});
-
-test('the former name of a target runs the same commands', () => {
-  for (const [former, name] of Object.entries(FORMER_NAMES)) assert.equal(commandsOf(former, 'SEED=7'), commandsOf(name, 'SEED=7'), former);
-});
-
-test('no page, message or comment cites the former name of a target', () => {
-  const citation = new RegExp(`\`make (?:${Object.keys(FORMER_NAMES).join('|')})(?![\\w-])`);
-  assert.deepEqual(
-    files('*.md', '*.ts', '*.mjs').filter((path) => path !== 'CHANGELOG.md' && citation.test(read(path))),
-    [],
-  );
 });
 
 test('make sim-daily continues after the seeds of the day before, and stays within 32 bits', () => {

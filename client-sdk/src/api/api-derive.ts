@@ -144,10 +144,9 @@ export interface ViewOptions<Db, Transaction = CommittedTransaction> extends Fol
   readonly ignoresAccounts?: boolean | undefined;
   /**
    * What happens when `apply` throws. `stop`, the default: the view stops at that transaction, and reads reject with
-   * the error. `dead-letter`: the transaction is recorded in `view.deadLetters()`, and the view continues. `set aside`
-   * is a deprecated alias of `dead-letter`.
+   * the error. `dead-letter`: the transaction is recorded in `view.deadLetters()`, and the view continues.
    */
-  readonly onFailure?: 'stop' | 'dead-letter' | 'set aside' | undefined;
+  readonly onFailure?: 'stop' | 'dead-letter' | undefined;
 }
 
 /** The options of `view.read()`. */
@@ -216,8 +215,6 @@ export interface View<Db> extends AsyncDisposable {
   status(options?: CallOptions): Promise<ViewStatus>;
   /** Returns the dead letters of the serving tables. */
   deadLetters(): Promise<readonly DeadLetter[]>;
-  /** @deprecated Use `deadLetters`. */
-  setAside(): Promise<readonly DeadLetter[]>;
   /** Stops applying and releases the lease. The tables remain. Idempotent. */
   close(): Promise<void>;
 }
@@ -292,9 +289,8 @@ export interface ConsumeOptions<Transaction = CommittedTransaction> extends Foll
   /**
    * What happens after the last attempt. `stop`, the default: the consumer ends with a StoppedError, and the next start
    * retries the transaction. `dead-letter`: the transaction is recorded in `consumer.deadLetters()` and skipped.
-   * `set aside` is a deprecated alias of `dead-letter`.
    */
-  readonly onFailure?: 'stop' | 'dead-letter' | 'set aside' | undefined;
+  readonly onFailure?: 'stop' | 'dead-letter' | undefined;
 }
 
 /** A running consumer: it calls a handler for each transaction, and stores a checkpoint. */
@@ -305,12 +301,8 @@ export interface Consumer extends AsyncDisposable {
   status(options?: CallOptions): Promise<FollowStatus>;
   /** Returns the dead letters of all instances, ordered by partition and offset. */
   deadLetters(): Promise<readonly DeadLetter[]>;
-  /** @deprecated Use `deadLetters`. */
-  setAside(): Promise<readonly DeadLetter[]>;
   /** Calls the handler once for each dead letter, and removes those that succeed. Returns the rest. */
   retryDeadLetters(): Promise<readonly DeadLetter[]>;
-  /** @deprecated Use `retryDeadLetters`. */
-  retrySetAside(): Promise<readonly DeadLetter[]>;
   /**
    * Moves the checkpoint, so that the partition continues at `offset`. Works while instances run, and after they have
    * stopped. A forward move does not repeat later transactions that were handled concurrently. A move accepts changed

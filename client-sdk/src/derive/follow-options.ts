@@ -64,7 +64,7 @@ export function checkFollowOptions<Db>(
     throw invalid(`takeoverMs: expected a number of at least ${TAKEOVER_MS_MIN}, found ${shown(takeoverMs)}`);
   checkDuration(slowMs, 'slowMs');
   if (onState !== undefined && typeof onState !== 'function') throw invalid('onState: expected a function');
-  const usesDeadLetters = onFailure === 'dead-letter' || onFailure === 'set aside';
+  const usesDeadLetters = onFailure === 'dead-letter';
   if (onFailure !== 'stop' && !usesDeadLetters) throw invalid(`onFailure: expected 'stop' or 'dead-letter', found ${shown(onFailure)}`);
   const tags = checkTagFilter(options);
   return {

@@ -50,15 +50,11 @@ export interface MemoryLedger<Types extends PayloadTypes = NoTypes> extends Asyn
    * leader failure, and receives the original offset.
    */
   dropNextResponse(): void;
-  /** @deprecated Use `dropNextResponse`. */
-  loseNextAnswer(): void;
   /**
    * Commits transactions but drops their responses while `during` runs. A submit then fails at its deadline with
    * `outcome: 'unknown'`. Resolves or rejects as `during` does.
    */
   dropResponses<T>(during: () => Promise<T>): Promise<T>;
-  /** @deprecated Use `dropResponses`. */
-  loseAnswers<T>(during: () => Promise<T>): Promise<T>;
   /**
    * Injects a concurrent writer: the next transaction to arrive waits until `write` has finished, so whatever `write`
    * submits, through any client, commits first. Resolves after that, or rejects with the error of `write`. A second

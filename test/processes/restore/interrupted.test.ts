@@ -8,7 +8,7 @@ import { Ledgerline } from '@ledgerline/client';
 import { runCommandLine } from '../../../cmd/cli/command-line.ts';
 import { DevCluster } from '../../../cmd/testkit/dev-cluster.ts';
 import { OperatorShell } from '../../support/operator-shell.ts';
-import { Page, readPage } from '../../support/page.ts';
+import { Page } from '../../support/page.ts';
 import { ready, startCluster, temporaryDirectory } from '../../support/processes.ts';
 import { untilArchived } from '../archive/progress.ts';
 
@@ -38,9 +38,7 @@ test('the command that an interrupted restore prints removes its mark', { timeou
   assert.equal(await runCommandLine(words, { ...surroundings, sleep: async () => interrupt.abort() }), 130, output);
   assert.match(output, /may still be growing.*stays marked as replaced in file:\S+\/live,/s);
 
-  // Messages of earlier releases cite this page, which must lead to the same command.
-  const [, section] = /\(\.\.\/(\S+#abandon-a-restore)\)/.exec(readPage('docs/operating/fencing.md')) ?? assert.fail('no link');
-  const documented = new Page(`docs/${section}`).next('ledgerline backup abandon-restore');
+  const documented = new Page('docs/reference/restore.md#abandon-a-restore').next('ledgerline backup abandon-restore');
   assert.ok(output.includes(`: ${documented} --force\n`), output);
   await old.stop('SIGTERM');
   const shell = await OperatorShell.open(context, { url: old.url });

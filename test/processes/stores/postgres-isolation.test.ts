@@ -118,7 +118,7 @@ function transactionTests(): void {
         await atSecond(leave)(transaction, db);
       };
       const states: FollowState[] = [];
-      const broken = open({ apply, onFailure: 'set aside', onState: (state) => states.push(state) });
+      const broken = open({ apply, onFailure: 'dead-letter', onState: (state) => states.push(state) });
       await assert.rejects(balance(broken), stoppedBy(/offset 2/));
       await until(() => states.some((state) => state.kind === 'stopped' && reasonOf(state.error) === 'transaction-control'));
       await broken.close();
@@ -199,10 +199,10 @@ function failureTests(): void {
   };
   for (const [what, mistake] of Object.entries(mistakes)) {
     test(`sets the transaction aside after ${what}`, async () => {
-      await using view = open({ apply: atSecond(mistake), onFailure: 'set aside' });
+      await using view = open({ apply: atSecond(mistake), onFailure: 'dead-letter' });
       assert.equal(await balance(view), 200);
       assert.deepEqual(
-        (await view.setAside()).map(({ offset }) => offset),
+        (await view.deadLetters()).map(({ offset }) => offset),
         [2],
       );
     });
@@ -221,9 +221,9 @@ function failureTests(): void {
   for (const [what, accident] of Object.entries(accidents)) {
     test(`applies the transaction once after ${what}`, async () => {
       let calls = 0;
-      await using view = open({ apply: atSecond((db) => ++calls <= 3 && accident(db)), onFailure: 'set aside' });
+      await using view = open({ apply: atSecond((db) => ++calls <= 3 && accident(db)), onFailure: 'dead-letter' });
       assert.equal(await balance(view), 300);
-      assert.deepEqual(await view.setAside(), []);
+      assert.deepEqual(await view.deadLetters(), []);
     });
   }
 }

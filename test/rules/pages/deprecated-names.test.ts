@@ -17,8 +17,6 @@ function deprecatedNamesIn(text: string): string[] {
   return [
     ...TYPES.filter((name) => new RegExp(`\\b${name}\\b`).test(imports) || text.includes(`\`${name}\``)),
     ...METHODS.filter((name) => new RegExp(`[.\`]${name}[(<]`).test(text)),
-    // A member of a union cannot have a tag.
-    ...(text.match(/(?<=['"`])set aside(?=['"`])/) ?? []),
   ];
 }
 
@@ -33,12 +31,8 @@ test('no guide or example uses a deprecated name', () => {
 
 test('planted deprecated names are found, and their replacements are not', () => {
   const planted = [
-    ["import { Ledgerline, type Transacted } from '@ledgerline/client';", 'Transacted'],
-    ['It returns a `SetAside`.', 'SetAside'],
+    ["import { Ledgerline, type Payment } from '@ledgerline/client';", 'Payment'],
     ['const saga = ledger.transfers<Extra>(options);', 'transfers'],
-    ['Call `retrySetAside()`.', 'retrySetAside'],
-    ['testing.loseNextAnswer();', 'loseNextAnswer'],
-    ["onFailure: 'set aside',", 'set aside'],
   ] as const;
   for (const [text, name] of planted) assert.deepEqual(deprecatedNamesIn(text), [name]);
   const current = "import type { LeadershipTransfer } from '@ledgerline/client'; type Payment = {}; accounts.transfer(leg);";

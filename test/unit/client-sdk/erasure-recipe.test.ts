@@ -65,7 +65,7 @@ test('encryption is deterministic and authenticated, and uses another nonce for 
 test('retries pay once, and other bytes under the same key are KEY_REUSED', async (context) => {
   const { testing, ledger, keys, alice, payment, sales } = await shop(context);
   const first = payment();
-  testing.loseNextAnswer();
+  testing.dropNextResponse();
   assert.deepEqual(await Promise.all([1, 2, 3].map(() => pay(ledger, keys, first))), ['paid', 'paid', 'paid']);
   await register(ledger, keys, alice);
   assert.equal(await pay(ledger, keys, first), 'paid');

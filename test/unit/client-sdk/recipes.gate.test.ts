@@ -71,7 +71,7 @@ describe('recipe: wallet top-up', () => {
       { id: 'ch_1', user: 'alice', amount: 100_00n },
       { id: 'ch_2', user: 'alice', amount: 80_00n },
     ];
-    testing.loseNextAnswer();
+    testing.dropNextResponse();
     assert.deepEqual(await concurrently(5, () => topUp(accounts, first)), Array(5).fill('credited'));
     assert.deepEqual(await concurrently(5, () => topUp(accounts, second)), Array(5).fill('to be returned'));
     assert.deepEqual(await balances('provider', 'wallets:alice', 'to-return'), [-180_00n, 100_00n, 80_00n]);
@@ -273,7 +273,7 @@ describe('recipe: partial refund', () => {
   test('the parts return exactly the payment and its fee', async (context) => {
     const { testing, ledger, all } = await paid(context);
     assert.deepEqual(await all(), [0n, 9_70n, 30n]);
-    testing.loseNextAnswer();
+    testing.dropNextResponse();
     assert.deepEqual(await concurrently(2, () => refund(ledger, { id: 'r1', payment: 'p1', amount: 3_33n })), ['refunded', 'refunded']);
     assert.equal(await refund(ledger, { id: 'r2', payment: 'p1', amount: 7_00n }), 'not refundable');
     assert.equal(await refund(ledger, { id: 'r3', payment: 'p2' }), 'unknown payment');

@@ -148,14 +148,6 @@ export class LogConsumer implements Consumer {
     return { ...withRightsChanges(await measureLag(this.#ledger, new Map(checkpoints), remaining), callers), state: this.#reporter.last };
   }
 
-  setAside(): Promise<readonly DeadLetter[]> {
-    return this.deadLetters();
-  }
-
-  retrySetAside(): Promise<readonly DeadLetter[]> {
-    return this.retryDeadLetters();
-  }
-
   async deadLetters(): Promise<readonly DeadLetter[]> {
     await this.#admit();
     return (await this.#records.deadLetters()).map(({ visible: _, ...one }) => one);

@@ -235,10 +235,6 @@ export class LedgerView<Db> implements View<Db>, HasRows {
     return sum(this.#offsetsOf(progress));
   }
 
-  setAside(): Promise<readonly DeadLetter[]> {
-    return this.deadLetters();
-  }
-
   async deadLetters(): Promise<readonly DeadLetter[]> {
     this.#checkOpen();
     const found = await this.#builds.read(async (_, records) => ({

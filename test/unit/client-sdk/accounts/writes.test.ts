@@ -92,7 +92,7 @@ test('another request under a declined key is never reported as a payment', asyn
 test('a decline settles an earlier call whose outcome is unknown', async (t) => {
   useSteadyTime(t);
   const { memory, accounts } = await bankOf(t);
-  await memory.loseAnswers(() => failureOf(accounts.transfer({ key: 'lost', ...PAY, deadlineMs: 200 })));
+  await memory.dropResponses(() => failureOf(accounts.transfer({ key: 'lost', ...PAY, deadlineMs: 200 })));
   assert.equal((await failureOf(accounts.transfer({ key: 'lost', ...PAY, amount: -1 }))).outcome, 'unknown');
   const { key } = await declineOf(accounts.transfer({ key: 'k', ...TOO_MUCH }), 'INSUFFICIENT_FUNDS');
   await declineOf(accounts.transfer({ key: key ?? '', ...TOO_MUCH }), 'INSUFFICIENT_FUNDS');
@@ -101,7 +101,7 @@ test('a decline settles an earlier call whose outcome is unknown', async (t) => 
 
 test('a call whose first response is lost gets the effects of its first attempt', async (t) => {
   const { memory, accounts } = await bankOf(t);
-  memory.loseNextAnswer();
+  memory.dropNextResponse();
   const { duplicate, balances } = await accounts.transfer({ key: 'k', ...PAY });
   assert.deepEqual([duplicate, balances], [true, { alice: 70n, shop: 30n }]);
 });
@@ -225,7 +225,7 @@ test('transferMany copies its list, keeps its order over several messages, and f
     ...(at % 2 === 0 ? { from: 'bank', to: 'shop' } : { from: 'shop', to: 'bank' }),
     amount: 5,
   }));
-  memory.loseNextAnswer();
+  memory.dropNextResponse();
   const pending = client.accounts().transferMany([{ key: 'bad', ...PAY, amount: -1 }, { key: 'no', ...TOO_MUCH }, ...list]);
   data.fill(0);
   for (const item of list) item.amount = 6;

@@ -201,10 +201,10 @@ describe('a view', () => {
       if (transaction.type === 'bad') throw new Error('no such account');
     };
     for (const type of ['put', 'bad', 'put', 'bad', 'bad', 'put']) await put(type, 'x', type);
-    await using view = open(memoryStore<string>(), { apply, onFailure: 'set aside' });
+    await using view = open(memoryStore<string>(), { apply, onFailure: 'dead-letter' });
     assert.deepEqual(await view.read(rowsOf), { put: 'x', applied: '3' });
     assert.deepEqual(
-      await view.setAside(),
+      await view.deadLetters(),
       [2, 4, 5].map((offset) => ({ partition: 1, offset, type: 'bad', error: 'no such account' })),
     );
   });
@@ -242,15 +242,15 @@ describe('a view', () => {
       drop: (space) => database.drop(space),
       isTransient: () => false,
     };
-    const view = open(store, { onFailure: 'set aside' });
+    const view = open(store, { onFailure: 'dead-letter' });
     await view.read(rowsOf);
     refusals.push(new Error('permission denied'));
     await put('alice', '1');
     await assert.rejects(view.read(rowsOf), /permission denied/);
     await view.close();
-    await using next = open(store, { onFailure: 'set aside' });
+    await using next = open(store, { onFailure: 'dead-letter' });
     assert.deepEqual(await next.read(rowsOf), { alice: '1', applied: '1' });
-    assert.deepEqual(await next.setAside(), []);
+    assert.deepEqual(await next.deadLetters(), []);
   });
 
   test('resumes when its database recovers from any failure', async () => {

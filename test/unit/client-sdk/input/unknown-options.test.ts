@@ -49,9 +49,9 @@ describe('unknown options', () => {
     await checkMethods(ledger.snapshots(), { fetch: [1] });
     await checkMethods(ledger.begin({ type: 'note.v1' }), {}, ['put', 'delete', 'log', 'lock', 'rollback']);
     await using view = ledger.view({ name: 'v', store: memoryStore(), clear: noop, apply: noop });
-    await checkMethods(view, { read: [noop] }, ['deadLetters', 'setAside', 'close', 'onClose']);
+    await checkMethods(view, { read: [noop] }, ['deadLetters', 'close', 'onClose']);
     await using consumer = ledger.consume({ name: 'c', store: memoryStore(), handle: noop });
-    await checkMethods(consumer, {}, ['deadLetters', 'setAside', 'retryDeadLetters', 'retrySetAside', 'close']);
+    await checkMethods(consumer, {}, ['deadLetters', 'retryDeadLetters', 'close']);
     await using transfers = ledger.transfers({ debit: () => true, credit: () => true });
     await checkMethods(transfers, { pay: [{ ...PAY, key: 'k', amount: '1' }] }, ['close']);
   });

@@ -140,11 +140,11 @@ test('a concurrent consumer gets the legs of its accounts, also when it retries 
     if (offset === AT.order && isBroken) throw new Error('broken');
     handled.push(legs.map(({ amount }) => amount));
   };
-  const options = { accounts: ['café'], concurrency: 4, orderBy: () => 0, attempts: 1, onFailure: 'set aside' } as const;
+  const options = { accounts: ['café'], concurrency: 4, orderBy: () => 0, attempts: 1, onFailure: 'dead-letter' } as const;
   await using consumer = ledger.consume({ name: 'cafe', store: memoryStore(), handle, ...options });
-  await until('the sweep is handled', async () => handled.length === 2 && (await consumer.setAside()).length === 1);
+  await until('the sweep is handled', async () => handled.length === 2 && (await consumer.deadLetters()).length === 1);
   isBroken = false;
-  assert.deepEqual(await consumer.retrySetAside(), []);
+  assert.deepEqual(await consumer.retryDeadLetters(), []);
   assert.deepEqual(handled, [[], [34n], [1234n, 34n]]);
 });
 

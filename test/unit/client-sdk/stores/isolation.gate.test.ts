@@ -75,7 +75,7 @@ describe('a view function that leaves its transaction', () => {
           credit(db);
           if (offset === 2) leave(db);
         };
-        const broken = open({ apply, onFailure: 'set aside' });
+        const broken = open({ apply, onFailure: 'dead-letter' });
         await assert.rejects(balance(broken), stoppedBy(/offset 2 .*(transaction|savepoint)/));
         await broken.close();
         await using corrected = open();
@@ -89,9 +89,9 @@ describe('a view function that leaves its transaction', () => {
           if (offset === 2) ignoring(() => db.exec('INSERT OR ROLLBACK INTO balances VALUES (1, 0)'));
           ignoring(() => credit(db));
         };
-        await using view = (await opener(context, file))({ apply, onFailure: 'set aside' });
+        await using view = (await opener(context, file))({ apply, onFailure: 'dead-letter' });
         assert.equal(await balance(view), 200);
-        assert.match((await view.setAside()).map(({ offset, error }) => `${offset} ${error}`).join(), /^2 UNIQUE[^,]*$/);
+        assert.match((await view.deadLetters()).map(({ offset, error }) => `${offset} ${error}`).join(), /^2 UNIQUE[^,]*$/);
       });
 
       test(`stops instead of skipping a statement kept from before a rollback, in ${file ?? 'a file'}`, async (context) => {
@@ -102,12 +102,12 @@ describe('a view function that leaves its transaction', () => {
           kept.run();
           if (offset === 2) throw new Error('declined');
         };
-        const broken = open({ apply, onFailure: 'set aside' });
+        const broken = open({ apply, onFailure: 'dead-letter' });
         // A connection that cannot be replaced keeps its statements.
         await balance(broken).then((cents) => assert.equal(cents, 200), stoppedBy(/only the `db` of the current call/));
         await broken.close();
         await using corrected = open();
-        assert.equal(await balance(corrected), 300 - 100 * (await corrected.setAside()).length);
+        assert.equal(await balance(corrected), 300 - 100 * (await corrected.deadLetters()).length);
       });
 
       test(`keeps the rest of a failed call out of the next transaction, in ${file ?? 'a file'}`, {
@@ -122,7 +122,7 @@ describe('a view function that leaves its transaction', () => {
           if (offset === 3) await resume();
           credit(db);
         };
-        await using view = (await opener(context, file))({ apply, onFailure: 'set aside' });
+        await using view = (await opener(context, file))({ apply, onFailure: 'dead-letter' });
         const cents = await balance(view);
         assert.equal(cents, 200);
       });
@@ -185,7 +185,7 @@ describe('a view function that leaves its transaction', () => {
         account.history.push(offset);
         if (offset === 2) throw new Error('declined');
       };
-      await using view = world.ledger.view({ name: 'balances', store: memoryStore<Account>(), clear, apply, onFailure: 'set aside' });
+      await using view = world.ledger.view({ name: 'balances', store: memoryStore<Account>(), clear, apply, onFailure: 'dead-letter' });
       assert.deepEqual(await view.read((db) => db.get('shop'), LONG_DEADLINE), { cents: 200, history: [1, 3] });
     });
 

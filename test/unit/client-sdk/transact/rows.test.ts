@@ -130,7 +130,7 @@ describe('a decision on a view', () => {
     await ledger.submit({ type: 'entry', deltas: [{ record: '{"add":{"alice":-60}}' }] });
     const store = memoryStore<number>();
     const options = { name: 'shared', store, clear: () => {}, apply: () => assert.fail('no such account') };
-    const first = ledger.view<Table>({ ...options, onFailure: 'set aside' });
+    const first = ledger.view<Table>({ ...options, onFailure: 'dead-letter' });
     await first.read(() => undefined);
     await first.close();
     await using second = ledger.view<Table>({ ...options, apply: () => {} });

@@ -187,10 +187,10 @@ describe('a concurrent consumer', () => {
       assert.ok(StoppedError.is(error));
       assert.deepEqual([error.offset, handled], [2, [1]]);
       assert.match(error.message, /no seller|orderBy: expected/);
-      await using consumer = consume({ handle, orderBy, concurrency: 2, onFailure: 'set aside' });
+      await using consumer = consume({ handle, orderBy, concurrency: 2, onFailure: 'dead-letter' });
       await until(() => handled.length === 3);
       assert.deepEqual(
-        (await consumer.setAside()).map(({ offset }) => offset),
+        (await consumer.deadLetters()).map(({ offset }) => offset),
         [2],
       );
     }
@@ -231,10 +231,10 @@ describe('a concurrent consumer', () => {
       if (offset === 2) return untilAborted(signal);
       return offset === 3 ? untilAborted(signal).catch(() => 'returns early') : undefined;
     };
-    await using consumer = consume({ handle, timeoutMs: 20, attempts: 2, onFailure: 'set aside' });
+    await using consumer = consume({ handle, timeoutMs: 20, attempts: 2, onFailure: 'dead-letter' });
     await until(() => signals.length === 7);
     const error = 'the handler did not return within 20 ms';
-    const letters = await consumer.setAside();
+    const letters = await consumer.deadLetters();
     assert.deepEqual(
       letters.map((one) => [one.offset, one.error]),
       [1, 2, 3].map((offset) => [offset, error]),
@@ -243,7 +243,7 @@ describe('a concurrent consumer', () => {
       signals.map(({ aborted }) => aborted),
       [true, true, true, true, true, true, false],
     );
-    assert.deepEqual(await consumer.retrySetAside(), letters);
+    assert.deepEqual(await consumer.retryDeadLetters(), letters);
   });
 
   test('survives a rejecting `onState` and thrown values that are not errors', async (context) => {
@@ -252,7 +252,7 @@ describe('a concurrent consumer', () => {
     const thrown: unknown[] = [Object.create(null), undefined, Object.assign(new Error(), { message: 7 })];
     const kinds: string[] = [];
     await using consumer = consume({
-      ...{ attempts: 1, onFailure: 'set aside' },
+      ...{ attempts: 1, onFailure: 'dead-letter' },
       handle: ({ offset }) => Promise.reject(thrown[offset - 1]),
       onState: ({ kind }) => {
         kinds.push(kind);
@@ -260,7 +260,7 @@ describe('a concurrent consumer', () => {
       },
     });
     await until(() => kinds.includes('live') && warnings.length === kinds.length);
-    const errors = (await consumer.setAside()).map(({ error }) => error);
+    const errors = (await consumer.deadLetters()).map(({ error }) => error);
     assert.deepEqual(errors, ['a value that cannot be converted to a string', 'undefined', '7']);
     assert.match(warnings[0] ?? '', /the consumer webhooks: `onState` threw/);
   });

@@ -156,7 +156,7 @@ class History {
       ...{ name: 'webhooks', store, handle, concurrency, types: ['payé', 'poison'], takeoverMs: 1_500, timeoutMs: 60 },
       orderBy: ({ data }) => data,
       attempts: release === undefined ? 3 : 1,
-      onFailure: random.chance(0.25) ? 'stop' : 'set aside',
+      onFailure: random.chance(0.25) ? 'stop' : 'dead-letter',
     };
     const times = { closing: new AbortController().signal, pause: () => random.integer(0, 10) };
     const consumer = release === undefined ? new LogConsumer(ledger, options, times) : ledger.consume(options);

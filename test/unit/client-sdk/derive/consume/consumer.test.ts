@@ -154,7 +154,7 @@ describe('a consumer', () => {
     };
     const states: string[] = [];
     const onState = ({ kind }: FollowState): unknown => states.push(kind);
-    await using consumer = consume({ store: memoryStore(), handle, attempts: 2, onFailure: 'set aside', onState });
+    await using consumer = consume({ store: memoryStore(), handle, attempts: 2, onFailure: 'dead-letter', onState });
     await until(() => states.at(-1) === 'live');
     const expected = [1, 3].map((offset) => ({
       partition: 1,
@@ -163,11 +163,11 @@ describe('a consumer', () => {
       idempotencyKey: keys[offset],
       error: 'no such customer',
     }));
-    assert.deepEqual(await consumer.setAside(), expected);
-    assert.deepEqual(await consumer.retrySetAside(), expected);
+    assert.deepEqual(await consumer.deadLetters(), expected);
+    assert.deepEqual(await consumer.retryDeadLetters(), expected);
     isBroken = false;
-    assert.deepEqual(await consumer.retrySetAside(), []);
-    assert.deepEqual(await consumer.setAside(), []);
+    assert.deepEqual(await consumer.retryDeadLetters(), []);
+    assert.deepEqual(await consumer.deadLetters(), []);
     assert.deepEqual(handled, [2, 1, 3]);
   });
 
@@ -271,7 +271,7 @@ describe('a consumer', () => {
         await closing;
         await ledger.submit({ type: 'fee' });
       };
-      const options = { name, store, partitions: [1], attempts: 1, onFailure: 'set aside' } as const;
+      const options = { name, store, partitions: [1], attempts: 1, onFailure: 'dead-letter' } as const;
       const first = ledger.consume({ ...options, handle: pay });
       await until(() => attempts === 1);
       const closed = ledger.close({ finish });
@@ -281,7 +281,7 @@ describe('a consumer', () => {
       const handled: number[] = [];
       await using second = consume({ ...options, handle: ({ offset }) => handled.push(offset) });
       await until(() => handled.length === 1);
-      assert.deepEqual([attempts, handled, await second.setAside()], [1, [1], []]);
+      assert.deepEqual([attempts, handled, await second.deadLetters()], [1, [1], []]);
     });
   }
 
@@ -295,7 +295,7 @@ describe('a consumer', () => {
       handled.push(Buffer.from(data).toString());
     };
     const states: string[] = [];
-    const first = consume({ store, handle, attempts: 1, onFailure: 'set aside', onState: ({ kind }) => states.push(kind) });
+    const first = consume({ store, handle, attempts: 1, onFailure: 'dead-letter', onState: ({ kind }) => states.push(kind) });
     await until(() => states.includes('live'));
     await first.close();
     isBroken = false;
@@ -303,9 +303,9 @@ describe('a consumer', () => {
     await using ledger = await Ledgerline.connect(restored.url);
     await ledger.submit({ type: 'paid', data: 'another' });
     const second = new LogConsumer(ledger, { name, store, handle }, TIMES);
-    const [left] = await second.retrySetAside();
+    const [left] = await second.retryDeadLetters();
     assert.match(left?.error ?? '', /restored/);
-    assert.deepEqual([handled, (await second.setAside()).length], [[], 1]);
+    assert.deepEqual([handled, (await second.deadLetters()).length], [[], 1]);
     await second.close();
     await ledger.close();
     restored.stop();

@@ -269,7 +269,7 @@ test('tables escape control characters', async (context) => {
 test('an unknown outcome exits with 7 and prints a command that pays only once', async (context) => {
   useSteadyTime(context);
   const { testing, run, balance } = await openBank(context);
-  const { code, err } = await testing.loseAnswers(() => run('transfer --key k --from bank --to alice --units 5 --timeout 1s'));
+  const { code, err } = await testing.dropResponses(() => run('transfer --key k --from bank --to alice --units 5 --timeout 1s'));
   const [, url, line = ''] = /: LEDGERLINE_URL=(\S+) ledgerline (.*)\n$/.exec(err) ?? [];
   assert.deepEqual([code, url], [7, testing.url], err);
   assert.match((await commandInProcess(line.split(' '), { url: testing.url })).out, /^was committed before/);

@@ -107,7 +107,7 @@ test('after an unknown outcome nothing more is sent, and a rerun continues in or
   useSteadyTime(context);
   const { testing, file, run, json, balance } = await openBank(context);
   const path = await file(`${HEADER}a,bank,alice,1.00\nb,alice,shop,1.00\nc,shop,fees,1.00\n`);
-  const { code, err } = await testing.loseAnswers(() => run('import --transfers --timeout 1s', path));
+  const { code, err } = await testing.dropResponses(() => run('import --transfers --timeout 1s', path));
   assert.equal(code, 7, err);
   assert.match(err, /line 2: .*run the same command again/s);
   assert.equal(await balance('alice'), 100n, err);
