@@ -37,9 +37,8 @@ export async function connect(url: string, options: ConnectOptions<PayloadTypes>
   const { deadlineMs, signal } = options;
   const tls = options.tls === undefined ? undefined : await TlsIdentity.open(options.tls);
   const cluster = new Cluster(addresses, name, tls, { onlyGivenAddresses, clientOptions, isForScoped, forName });
-  const isReconciling = options.reconcile;
-  const repeatsKeys = isReconciling === true || REPEATS_KEYS in options;
-  const context = clientContext(cluster, { payloads, defaultDeadlineMs, tracer, isReconciling, repeatsKeys });
+  const repeatsKeys = options.reconcile === true || REPEATS_KEYS in options;
+  const context = clientContext(cluster, { payloads, defaultDeadlineMs, tracer, repeatsKeys });
   try {
     await withScope(context, { deadlineMs, signal, partition: 0 }, (scope) => firstContact(cluster, scope));
   } catch (cause) {

@@ -98,7 +98,6 @@ export type {
   TransactOptions,
   TransactResult,
 } from './api/api-transact.ts';
-export type { Payment, PaymentResult, Post, Posting, Transfers, TransfersOptions } from './api/api-transfers.ts';
 export type { ClusterFormat, UpgradeFinalized } from './api/api-upgrade.ts';
 export { LedgerlineError } from './api/errors.ts';
 export { IsolationError, type IsolationReason } from './api/isolation-error.ts';

@@ -36,7 +36,6 @@ import type { NoTypes, PayloadInput, PayloadTypes, TypedInput, TypedTransaction 
 import type { EntriesOptions, ReceiptOptions } from './api/api-storage.ts';
 import type { TailOptions, TailPage } from './api/api-tail.ts';
 import type { Decision, RowsDecision, RowsTransactOptions, TransactOptions, TransactResult } from './api/api-transact.ts';
-import type { Transfers, TransfersOptions } from './api/api-transfers.ts';
 import type { ClusterFormat, UpgradeFinalized } from './api/api-upgrade.ts';
 import { invalid, LedgerlineError } from './api/errors.ts';
 import { type CallScope, type ClientContext, withScope } from './cluster/call-scope.ts';
@@ -74,7 +73,6 @@ import { ReadOnlyTypes } from './transact/read-only-types.ts';
 import { StateReads } from './transact/state-reads.ts';
 import { type Decide, RETRY, Transact, type TransactCalls } from './transact/transact.ts';
 import { planOf, type TransactPlan } from './transact/transact-plan.ts';
-import { LedgerTransfers } from './transfers/transfers.ts';
 
 /** How long `status` waits for the committed offset of a partition that may have no quorum. */
 const STATUS_READ_MS = 1_000;
@@ -260,21 +258,6 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
     const view = new LedgerView(plan, this, this.#context);
     this.#gracefulClose.add(LedgerView.workerOf(view));
     return view;
-  }
-
-  /**
-   * Starts a saga coordinator for payments between partitions. Each payment takes effect exactly once, even if a
-   * process crashes. Throws INVALID.
-   *
-   * @deprecated Use `accounts().transfer()`, with clearing accounts between partitions.
-   */
-  transfers(options: TransfersOptions): Transfers;
-  /** @deprecated Use `accounts().transfer()`, with clearing accounts between partitions. */
-  transfers<Extra extends object>(options: TransfersOptions<Extra>): Transfers<Extra>;
-  transfers(options: TransfersOptions): Transfers {
-    this.#checkOpen();
-    const { defaultDeadlineMs: deadlineMs, isReconciling } = this.#context;
-    return new LedgerTransfers(this, options, { deadlineMs, isReconciling });
   }
 
   /** Starts building a transaction from deltas and account operations. Nothing is sent before `commit()`. */

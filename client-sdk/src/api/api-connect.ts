@@ -62,8 +62,7 @@ export interface ConnectOptions<Types extends PayloadTypes = NoTypes> extends Ca
   /**
    * Lets this client write while a restored cluster is paused, to resubmit lost transactions. Its certificate must have
    * the role admin. A party in `onBehalfOf` keeps its own role and grant. During the pause, a write that would be
-   * declined fails with WOULD_DECLINE. Its `transfers()` runs no recovery and records no refused credit, so `pay`
-   * rejects instead of returning `under way`. Never use such a client for new traffic. Default: false.
+   * declined fails with WOULD_DECLINE. Never use such a client for new traffic. Default: false.
    */
   readonly reconcile?: boolean | undefined;
   /** An OpenTelemetry tracer, with which the client creates a span for each submit. Default: no tracing. */

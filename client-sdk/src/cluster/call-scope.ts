@@ -26,8 +26,6 @@ export interface ClientContext {
   readonly defaultDeadlineMs: number;
   readonly payloads: Payloads;
   readonly tracer: Tracer | undefined;
-  /** The connect option `reconcile`. */
-  readonly isReconciling?: boolean | undefined;
   /** The client repeats earlier writes, so it accepts every key and every duplicate. */
   readonly repeatsKeys?: boolean | undefined;
   /** The buffer pool for submit messages. */
@@ -36,14 +34,13 @@ export interface ClientContext {
 
 export function clientContext(
   cluster: Cluster,
-  options: Pick<ClientContext, 'defaultDeadlineMs' | 'payloads' | 'tracer' | 'isReconciling' | 'repeatsKeys'>,
+  options: Pick<ClientContext, 'defaultDeadlineMs' | 'payloads' | 'tracer' | 'repeatsKeys'>,
 ): ClientContext {
-  const { defaultDeadlineMs, payloads, tracer, isReconciling, repeatsKeys } = options;
+  const { defaultDeadlineMs, payloads, tracer, repeatsKeys } = options;
   return {
     cluster,
     payloads,
     tracer,
-    isReconciling,
     repeatsKeys,
     ticker: new Ticker(),
     aborts: new AbortHub(),

@@ -10,7 +10,6 @@ import type { MembersChange, NewMember } from '../api/api-members.ts';
 import type * as storage from '../api/api-storage.ts';
 import type { TailOptions } from '../api/api-tail.ts';
 import type { RowsTransactOptions } from '../api/api-transact.ts';
-import type { TransfersOptions } from '../api/api-transfers.ts';
 
 export type OptionNames = ReadonlySet<string>;
 
@@ -78,8 +77,6 @@ export const OPTION_NAMES = {
     'request',
     'view',
   ),
-  transfers: namesOf<TransfersOptions>()('name', 'debit', 'credit', 'onStuck'),
-  'transfers.pay': call,
 
   get: read,
   committedOffset: read,

@@ -12,7 +12,7 @@ import { checkEndTimes } from './unset-time.ts';
 
 const CONTEXT_FIELDS = [...namesOf<HandlerContext>()('attempt', 'idempotencyKey', 'signal')];
 /** The options and nested objects of writes in which `replaces` is misplaced. */
-const WRITE_PARTS: readonly string[] = ['submit', 'transfers.pay', 'the key', 'a lock', 'a delta'] satisfies CallName[];
+const WRITE_PARTS: readonly string[] = ['submit', 'the key', 'a lock', 'a delta'] satisfies CallName[];
 const WRITES: readonly string[] = [...WRITE_PARTS, ...(['the transaction', 'begin', 'transact'] satisfies CallName[])];
 /** A name can come from a request of the application's own caller. */
 const NAME_LENGTH_MAX = 64;

@@ -5,7 +5,7 @@ import { blockerOf, type Finding } from './finding.ts';
 import type { Match } from './matching.ts';
 import type { Partition } from './partition.ts';
 
-/** The steps of a payment of `ledger.transfers()`. */
+/** The steps of a saga, as `ledger.transfers()` of clients up to 0.8.0 logs them. */
 const SAGA_TYPE = /^transfer\.(?:debit|credit|return)$/;
 
 export type Judged = Pick<Finding, 'verdict' | 'isExcluded'> & { readonly match: Match | undefined };

@@ -2,13 +2,18 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Decision, Ledgerline, Posting } from '@ledgerline/client';
+import type { Decision, Ledgerline } from '@ledgerline/client';
 import { Random } from '../../../cmd/shared/random.ts';
+import type { DevCluster } from '../../../cmd/testkit/dev-cluster.ts';
 import { generatedKey } from '../../support/generated-key.ts';
 import { buy, excluding, expiryOf, fund, resultsOf, startSite } from '../../support/lost-site.ts';
+import { needs } from '../../support/prerequisites.ts';
+import { READY_MS } from '../../support/processes.ts';
 import { connectTo, type Report, reconcile } from '../../support/reconciliation.ts';
+import { LAST_RELEASE, releasedVersion } from '../../support/released.ts';
 
 const LONG = { timeout: 300_000 };
+const WITH_SAGA = { ...LONG, skip: needs('the release history') };
 const dependentsOf = ({ transactions }: Report) =>
   transactions.flatMap(({ key, dependsOn }) => (dependsOn === undefined ? [] : `${key} ${dependsOn}`));
 const declinesOf = ({ transactions }: Report) =>
@@ -209,18 +214,31 @@ test('a transaction that only its service can repeat stops the pass, and is the 
   assert.equal((await site.replay(...args)).code, 0);
 });
 
+type Post = (decision: Decision, posting: { account: string; amount: string; isReturn: boolean }) => boolean | Promise<boolean>;
+
+/** Makes one payment with `ledger.transfers()` of 0.8.0, whose steps a log may hold. Returns its result. */
+async function payWithSaga({ url }: DevCluster, payment: object, posts: { debit: Post; credit: Post }): Promise<string> {
+  const released = await releasedVersion(LAST_RELEASE);
+  await using ledger = await released.Ledgerline.connect(url, { deadlineMs: READY_MS, defaultDeadlineMs: READY_MS });
+  const withSagas = ledger as unknown as { transfers(options: object): AsyncDisposable & { pay(payment: object): Promise<string> } };
+  await using saga = withSagas.transfers(posts);
+  return await saga.pay(payment);
+}
+
 /** Each payment has the partitions of its sender and its receiver. No two have the same receiver. */
-async function pay(ledger: Ledgerline, ...payments: (readonly [number, number])[]): Promise<void> {
+async function pay(
+  { cluster, ledger }: { cluster: DevCluster; ledger: Ledgerline },
+  ...payments: (readonly [number, number])[]
+): Promise<void> {
   const post =
-    (sign: bigint) =>
-    async (decision: Decision, { account, amount }: Posting) => {
+    (sign: bigint): Post =>
+    async (decision, { account, amount }) => {
       decision.put(account, String(BigInt((await decision.text(account)) ?? 0) + sign * BigInt(amount)));
       return true;
     };
-  await using transfers = ledger.transfers({ debit: post(-1n), credit: post(1n) });
   for (const [at, [from, to]] of payments.entries()) {
     const payment = { key: `debit-${at}`, from: accountIn(ledger, from, 0), to: accountIn(ledger, to, at), amount: '5' };
-    assert.equal(await transfers.pay(payment), 'paid');
+    assert.equal(await payWithSaga(cluster, payment, { debit: post(-1n), credit: post(1n) }), 'paid');
   }
 }
 
@@ -228,9 +246,9 @@ function accountIn(ledger: Ledgerline, partition: number, position: number): str
   return [...'abcdefghijkl'].filter((name) => ledger.partitionOf(name) === partition)[position] ?? assert.fail();
 }
 
-test('no credit of a saga is replayed whose debit in another partition is excluded, dependent or void', LONG, async (context) => {
+test('no credit of a saga is replayed whose debit in another partition is excluded, dependent or void', WITH_SAGA, async (context) => {
   const site = await startSite(context, { partitions: 2 });
-  await pay(site.ledger, [2, 1], [2, 1]);
+  await pay(site, [2, 1], [2, 1]);
   const { source } = await site.lose();
   const replayed = ({ partitions }: Report) => partitions.map(({ applied }) => applied?.replayed);
   const report = await site.replay(source, '--exclude', '2:debit-0');
@@ -243,9 +261,9 @@ test('no credit of a saga is replayed whose debit in another partition is exclud
   assert.deepEqual(replayed(await site.replay(source, ...excluding(first))), [0, 0]);
 });
 
-test('a dependence is followed through both partitions before either is replayed', LONG, async (context) => {
+test('a dependence is followed through both partitions before either is replayed', WITH_SAGA, async (context) => {
   const site = await startSite(context, { partitions: 2 });
-  await pay(site.ledger, [2, 1], [1, 2]);
+  await pay(site, [2, 1], [1, 2]);
   const { source } = await site.lose();
   const end = (await reconcile(site.cluster, source)).transactions.at(-2)?.key as { readonly generated: string };
   const { transactions } = await site.replay(source, ...excluding('2:debit-0', `2:${end.generated}`));
@@ -253,9 +271,9 @@ test('a dependence is followed through both partitions before either is replayed
   assert.deepEqual([action, dependsOn], ['resubmit', '2:debit-0']);
 });
 
-test('the end of a saga waits for an excluded credit, and a credit without its debit gets a warning', LONG, async (context) => {
+test('the end of a saga waits for an excluded credit, and a credit without its debit gets a warning', WITH_SAGA, async (context) => {
   const site = await startSite(context, { partitions: 2 });
-  await pay(site.ledger, [2, 1], [2, 1]);
+  await pay(site, [2, 1], [2, 1]);
   const { source } = await site.lose();
   const credit = `1:${(await reconcile(site.cluster, source)).transactions[0]?.key}`;
   const { transactions } = await site.replay(source, '--exclude', credit);
@@ -267,12 +285,11 @@ test('the end of a saga waits for an excluded credit, and a credit without its d
   assert.match(report.transactions[1]?.warning ?? '', /it has committed, although its debit is lost with 2:debit-1/);
 });
 
-test('the return of a saga is not replayed if its refused credit has now been paid', LONG, async (context) => {
+test('the return of a saga is not replayed if its refused credit has now been paid', WITH_SAGA, async (context) => {
   const site = await startSite(context, { partitions: 2 });
   const [from, to] = [accountIn(site.ledger, 2, 0), accountIn(site.ledger, 1, 0)];
-  await using ordinary = await connectTo(context, site.cluster, { reconcile: false });
-  await using transfers = ordinary.transfers({ debit: () => true, credit: (_, { isReturn }) => isReturn });
-  assert.equal(await transfers.pay({ key: 'debit', from, to, amount: '5' }), 'returned');
+  const payment = { key: 'debit', from, to, amount: '5' };
+  assert.equal(await payWithSaga(site.cluster, payment, { debit: () => true, credit: (_, { isReturn }) => isReturn }), 'returned');
   const { source } = await site.lose();
   const key = String((await reconcile(site.cluster, source)).transactions[0]?.key);
   await site.ledger.submit({ type: 'transfer.credit', key, data: '5', partition: 1 });

@@ -90,11 +90,6 @@ export class DeclarationFile {
       .replace(/`[^`]*`|\b(?!JSON|SQLSTATE|FORMAT)([A-Z][A-Z_]{3,})\b/g, (all, code) => (code === undefined ? all : `\`${code}\``));
   }
 
-  /** Returns the text of a node's `@deprecated` tag, or `undefined` if it has none. */
-  deprecation(node: Node): string | undefined {
-    return /@deprecated\b ?(.*)/.exec(this.comment(node))?.[1];
-  }
-
   #open(specifier: string): DeclarationFile {
     const path = join(dirname(this.path), specifier.replace(/\.ts$/, '.d.ts'));
     return this.#opened.get(path) ?? new DeclarationFile(path, this.#opened);

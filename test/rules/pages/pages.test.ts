@@ -18,7 +18,7 @@ const FACTS: Readonly<Record<string, string>> = {
   'docs/reference/errors.md': '**Retryable:** no. **Exit code:** 8',
   'docs/reference/http.md': '`POST /v1/transfers`',
   'docs/reference/mirror.md': '**`refunded_legs`** (`jsonb`)',
-  'docs/reference/sdk.md': '`Payment`: Use `accounts().transfer()`.',
+  'docs/reference/sdk.md': '**`onFailure`**',
 };
 
 for (const [path, generate] of Object.entries(PAGES)) {

@@ -1,5 +1,5 @@
 // Generates the SDK reference from the declarations of every public entry point. It throws if an export or one of its
-// members has no doc comment. Deprecated names appear only in the last section.
+// members has no doc comment.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Node, type TSPropertySignature, traverseFast } from '@babel/types';
@@ -48,7 +48,6 @@ const OPERATOR_METHODS = new Set(
   ),
 );
 const OPERATOR_SECTION = 'Operator methods';
-const DEPRECATED_SECTION = 'Deprecated names';
 /** Only the changelog mentions these. */
 const RETIRED_OPTIONS = 'RetiredOptions';
 
@@ -60,45 +59,18 @@ interface Entry extends Declaration {
   readonly module: string | undefined;
 }
 
-export interface Deprecation {
-  /** The type that has the deprecated method. `undefined` for a deprecated type. */
-  readonly owner: string | undefined;
-  readonly name: string;
-  /** The text of the tag, which names the replacement. */
-  readonly advice: string;
-}
-
 export function sdkReference(root = 'client-sdk'): string {
-  const entries = publicEntries(root).filter(({ file, nodes }) => file.deprecation(nodes[0]) === undefined);
+  const entries = publicEntries(root);
   const sectionOf = ({ file, name }: Entry) => SECTIONS.findLast(([, pattern]) => pattern.test(`${file.path} ${name}`))?.[0];
   const rank = (entry: Entry) => `${hasBehavior(entry) ? 0 : 1}${entry.name}`;
   entries.sort((left, right) => (rank(left) < rank(right) ? -1 : 1));
   const sections = SECTIONS.map(([title]) => ({ title, own: entries.filter((entry) => sectionOf(entry) === title) }));
   return blocks(
-    [...SECTIONS.map(([title]) => title), OPERATOR_SECTION, DEPRECATED_SECTION].map((title) => item(link(title, title))).join('\n'),
+    [...SECTIONS.map(([title]) => title), OPERATOR_SECTION].map((title) => item(link(title, title))).join('\n'),
     ...sections.flatMap(({ title, own }) => [`## ${title}`, wrapped(own.map((one) => linkTo(one)).join(', ')), ...own.map(entryText)]),
     `## ${OPERATOR_SECTION}`,
     ...entries.map((entry) => methodsText(entry, { ofOperators: true })),
-    `## ${DEPRECATED_SECTION}`,
-    'These names keep working. New code uses their replacements.',
-    deprecations(root)
-      .map(({ owner, name, advice }) => item(`\`${owner === undefined ? name : `${owner}.${name}()`}\`: ${advice}`))
-      .join('\n'),
   );
-}
-
-/** Returns the public types and methods that have a `@deprecated` tag. */
-export function deprecations(root = 'client-sdk'): Deprecation[] {
-  const found = new Map<string, Deprecation>();
-  for (const { name, file, nodes } of publicEntries(root)) {
-    const advice = file.deprecation(nodes[0]);
-    if (advice !== undefined) found.set(name, { owner: undefined, name, advice });
-    for (const member of membersOf(nodes[0])) {
-      const [key, advice] = [keyOf(file, member), file.deprecation(member)];
-      if (advice !== undefined) found.set(`${name}.${key}`, { owner: name, name: key, advice });
-    }
-  }
-  return [...found].sort(([left], [right]) => (left < right ? -1 : 1)).map(([, deprecation]) => deprecation);
 }
 
 function publicEntries(root: string): Entry[] {
@@ -180,7 +152,7 @@ function entryText(entry: Entry): string {
 
 /** Formats either the operator methods of a type, or its other methods. */
 function methodsText({ name, file, nodes: [node] }: Entry, { ofOperators }: { readonly ofOperators: boolean }): string {
-  const methods = membersOf(node).filter((member) => isMethod(member) && file.deprecation(member) === undefined);
+  const methods = membersOf(node).filter(isMethod);
   const keys = [...new Set(methods.map((method) => keyOf(file, method)))].filter(
     (key) => OPERATOR_METHODS.has(`${name}.${key}`) === ofOperators,
   );

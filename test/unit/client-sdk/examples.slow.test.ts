@@ -15,8 +15,6 @@ import { FakeCluster } from '../../support/fake-server.ts';
 import { until } from '../../support/until.ts';
 
 const ROOT = join(import.meta.dirname, '../../../..');
-/** The example of api-transfers.ts, relative to the examples. Its deprecated API excludes it from them. */
-const SAGA_PROGRAM = '../../test/unit/client-sdk/transfers/saga-program';
 
 test('the tutorial and every example can connect while one node is down', () => {
   const examples = readdirSync(join(ROOT, 'client-sdk/examples'), { recursive: true }).map((name) => `client-sdk/examples/${name}`);
@@ -152,22 +150,6 @@ describe('examples', () => {
     const page = readFileSync(join(ROOT, 'docs/node-sdk.md'), 'utf8');
     const example = readFileSync(join(ROOT, 'client-sdk/examples/payloads.ts'), 'utf8');
     assert.ok(page.includes(example.slice(example.indexOf('const types'), example.indexOf('await ledger.close()'))));
-  });
-
-  test('transfers pays from one partition to another, once', async () => {
-    cluster.partitions = 2;
-    assert.equal(await run(SAGA_PROGRAM), 'paid\n');
-    assert.equal(await run(SAGA_PROGRAM), 'paid\n');
-    const text = (bytes: Uint8Array | undefined): string => Buffer.from(bytes ?? '').toString();
-    await using ledger = await Ledgerline.connect(cluster.url);
-    assert.equal(text((await ledger.state({ partition: 1 }).get('alice')).value), '400');
-    assert.equal(text((await ledger.state({ partition: 2 }).get('carol')).value), '100');
-  });
-
-  test('the doc comment of `Transfers` shows the example as it is run', () => {
-    const page = readFileSync(join(ROOT, 'client-sdk/src/api/api-transfers.ts'), 'utf8').replace(/^ \* /gm, '');
-    const example = readFileSync(join(ROOT, 'test/unit/client-sdk/transfers/saga-program.ts'), 'utf8');
-    assert.ok(page.includes(example.slice(example.indexOf('const transfers'), example.indexOf('\n\nawait transfers.close'))));
   });
 
   test('balances-view shows the balances, and pays from them once', async () => {

@@ -97,7 +97,6 @@ test('the first attempt is the bare key or number 1, and a call without a list i
 test('every other entry point refuses the list', async (t) => {
   const list: object = { replaces: ['a'] };
   const { ledger, accounts } = await bankOf(t);
-  await using saga = ledger.transfers({ name: 'saga', debit: async () => true, credit: async () => true });
   const payment = { key: 'b', ...PAY, amount: '30' };
   const calls = [
     () => ledger.submit({ key: 'b', ...NOTE }, list),
@@ -112,8 +111,6 @@ test('every other entry point refuses the list', async (t) => {
     () => accounts.open({ id: 'new', asset: 'X', ...SECOND }, list),
     () => accounts.transferMany([payment], list),
     () => accounts.transferMany([{ ...payment, ...list }]).then(([item]) => item?.ok || Promise.reject(item?.error)),
-    () => saga.pay({ ...payment, ...list }),
-    () => saga.pay(payment, list),
   ];
   for (const call of calls) await assert.rejects(call, { code: 'INVALID', message: /replaces/ }, String(call));
   assert.equal(await ledger.committedOffset(), 2);

@@ -60,8 +60,6 @@ test('every write refuses a key that is certainly a mistake, in every form, and 
   const { key: paid } = await accounts.transfer({ ...PAY, key: 'paid' });
   for (const key of [`fee:${{}}`, `${Promise.resolve()}`, JSON.stringify(paid), JSON.stringify((await ledger.submit(NOTE)).key)])
     await assert.rejects(accounts.transfer({ ...PAY, key }), refused, key);
-  await using transfers = ledger.transfers({ debit: () => true, credit: () => true });
-  await assert.rejects(transfers.pay({ ...PAY, key: 'pay:undefined', amount: '1' }), refused);
   assert.equal(await paidOf(ledger), 1);
 });
 

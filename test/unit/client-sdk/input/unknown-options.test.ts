@@ -52,8 +52,6 @@ describe('unknown options', () => {
     await checkMethods(view, { read: [noop] }, ['deadLetters', 'close', 'onClose']);
     await using consumer = ledger.consume({ name: 'c', store: memoryStore(), handle: noop });
     await checkMethods(consumer, {}, ['deadLetters', 'retryDeadLetters', 'close']);
-    await using transfers = ledger.transfers({ debit: () => true, credit: () => true });
-    await checkMethods(transfers, { pay: [{ ...PAY, key: 'k', amount: '1' }] }, ['close']);
   });
 
   test('an unknown option of a connection or of a nested object is refused', async () => {

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type ConnectOptions, Ledgerline, type LedgerlineError, type Post } from '@ledgerline/client';
+import { type ConnectOptions, Ledgerline, type LedgerlineError } from '@ledgerline/client';
 import { resumeKeyOf, TlsIdentity } from '@ledgerline/client/internal';
 import { healthOf } from '../../../../cmd/console/cluster/health.ts';
 import { resumeCluster } from '../../../../cmd/restore/resume.ts';
@@ -201,26 +201,4 @@ test('no hold expires or counts as expired, although time runs', async (context)
   await assert.rejects(accounts.transfer({ ...FUND, key: 'quote', commitBefore: Number(left?.expiresAt) + 100 }), { code: 'TOO_LATE' });
   await resume(admin);
   await until('the hold expires', async () => (await accounts.getHold('left'))?.state === 'expired');
-});
-
-test('a saga neither declines nor returns a payment that is resubmitted too early', async (context) => {
-  const { admin } = await worldOf(context);
-  const open = new Set<string>();
-  const post: Post = (decision, { account, key }) => {
-    decision.put(account, key);
-    return open.has(account);
-  };
-  const scans = context.mock.method(admin, 'state');
-  await using saga = admin.transfers({ debit: post, credit: post });
-  assert.equal(scans.mock.callCount(), 0, 'no recovery runs');
-  const payment = { key: 'p', from: 'a', to: 'b', amount: '1' };
-  await assert.rejects(saga.pay(payment), WOULD_DECLINE);
-  open.add('a');
-  await assert.rejects(saga.pay(payment), { ...WOULD_DECLINE, outcome: 'unknown' });
-  open.add('b');
-  assert.equal(await saga.pay(payment), 'paid');
-  const returned = { ...payment, key: 'q', to: 'closed' };
-  const message = await saga.pay(returned).catch(String);
-  await admin.resolve(JSON.parse(message.slice(message.indexOf('{'))));
-  assert.equal(await saga.pay(returned), 'returned');
 });
