@@ -248,8 +248,8 @@ build/release-package-%:
 	@work=$$(mktemp -d) && trap 'rm -rf "$$work"' EXIT && git archive $* | tar -x -C "$$work" && \
 	  (cd "$$work" && mkdir packed && npm pack --loglevel warn --pack-destination packed) && mkdir -p build && mv "$$work/packed" $@
 
-## Test the chart and deploy/kubernetes on three kubelets. Needs root. Not part of test-long
-## ONLY=chaos,manifests selects scenarios of test/processes/kubernetes
+## Test the chart on three kubelets. Needs root. Not part of test-long
+## ONLY=chaos,move selects scenarios of test/processes/kubernetes
 kubernetes-test: build
 	@$(NODE) build/test/processes/kubernetes/main.js $(ONLY_PATHS)
 

@@ -161,7 +161,7 @@ networkPolicy:
 # The default is an emptyDir. For a large ledger, use `ephemeral`.
 scratch: {}
 
-# Keeps the selectors, addresses, tokens and settings of an installation that was created from deploy/kubernetes.
+# Keeps the selectors, addresses, tokens and settings of an installation that was created from plain manifests.
 fromManifests: false
 fullnameOverride: ""
 clusterDomain: cluster.local

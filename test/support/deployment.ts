@@ -7,7 +7,7 @@ import { commandsIn } from './page.ts';
 
 export type Variables = Readonly<Record<string, string>>;
 
-/** The commands of installations that use the units or the manifests without `deploy init` or the chart. */
+/** The commands of installations that use the units without `deploy init`. */
 export const MANUAL_INSTALLATION = 'test/fixtures/manual-installation.txt';
 
 /** The commands of one section of a page. */

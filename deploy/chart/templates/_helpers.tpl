@@ -34,7 +34,7 @@ ledgerline://
 {{- end }}
 
 {{/*
-(list ROOT COMPONENT). The immutable selectors of deploy/kubernetes have only the name label. Its value is therefore the
+(list ROOT COMPONENT). The immutable selectors of the manifests have only the name label. Its value is therefore the
 workload's name: with the chart's name, those selectors would match Jobs, and the nodes of a restored release.
 */}}
 {{- define "ledgerline.selector" -}}

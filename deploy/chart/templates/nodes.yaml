@@ -18,7 +18,7 @@ spec:
   clusterIP: None
   # Without a quorum no node is ready, but the nodes must still be able to find each other.
   publishNotReadyAddresses: true
-  # Only the name, so that the pods of deploy/kubernetes stay reachable if a move fails for lack of `fromManifests`.
+  # Only the name, so that the pods of the manifests stay reachable if a move fails for lack of `fromManifests`.
   selector: { app.kubernetes.io/name: {{ quote $name }} }
   ports:
     - { name: client, port: 7401 }

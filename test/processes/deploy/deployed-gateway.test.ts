@@ -1,11 +1,9 @@
-// Starts the gateway as the Compose file, the systemd unit and the Kubernetes manifests do, after the commands of
-// deploy/README.md or of a manual installation. Only the addresses and the root of the paths are replaced.
-// The containers suite runs the image.
+// Starts the gateway as the Compose file and the systemd unit do, after the commands of deploy/README.md or of a manual
+// installation. Only the addresses and the root of the paths are replaced. The containers suite runs the image.
 import assert from 'node:assert/strict';
 import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { basename, dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { after, before, type TestContext, test } from 'node:test';
-import { parse } from 'yaml';
 import type { DevCluster } from '../../../cmd/testkit/dev-cluster.ts';
 import { tlsFilesOf } from '../../../cmd/testkit/dev-tls.ts';
 import { checkPayment } from '../../support/deployed-gateway.ts';
@@ -92,26 +90,4 @@ test('the gateway of the systemd unit makes a payment', async (t) => {
   mkdirSync(logs, { recursive: true });
   await checkGateway({ root, args, variables, host: 'pay.example.com', token });
   assert.match(readFileSync(join(logs, 'audit.log'), 'utf8'), /"event":"refused".*"call":"POST \/v1\/transfers"/);
-});
-
-test('the gateway of the Kubernetes manifests makes a payment', async (t) => {
-  const root = await machineOf(t, 'certs');
-  const calls = join(root, 'kubectl-calls');
-  const programs = { kubectl: `echo "$*" >>'${calls}'` };
-  const shell = await OperatorShell.open(cleanups, { url: '', cwd: root, programs, env: { certs: join(root, 'certs') } });
-  const { out } = await shell.run([...commandsUnder('Gateway on Kubernetes', MANUAL_INSTALLATION), 'echo "$TOKEN"'].join('\n'));
-  const { containers, volumes } = parse(readFileSync('deploy/kubernetes/gateway/deployment.yaml', 'utf8')).spec.template.spec;
-  const [{ args, env, volumeMounts }] = containers;
-  // Mounts the secrets that the commands created, as the kubelet would.
-  for (const { name, mountPath } of volumeMounts) {
-    const [{ secret }] = volumes.find((volume: { name: string }) => volume.name === name).projected.sources;
-    const [created = ''] = new RegExp(`^create secret generic ${secret.name} .*`, 'm').exec(readFileSync(calls, 'utf8')) ?? [];
-    for (const [, key, file = ''] of created.matchAll(/--from-file=(?:([\w.]+)=)?(\S+)/g)) {
-      const target = join(root, mountPath, key ?? basename(file));
-      mkdirSync(dirname(target), { recursive: true });
-      cpSync(file, target);
-    }
-  }
-  const variables = Object.fromEntries(env.map(({ name, value }: { name: string; value: string }) => [name, value]));
-  await checkGateway({ root, args, variables, host: 'ledgerline-gateway', token: out.trim().split('\n').at(-1) ?? '' });
 });

@@ -10,12 +10,12 @@ import { buildImage, buildReleasedImage } from './harness/images.ts';
 import { eventually, isHelm3, Namespace, run } from './harness/namespace.ts';
 import { Payments } from './harness/payments.ts';
 
-const PAGE = 'docs/upgrades/manifests.md';
+const PAGE = 'docs/reference/chart.md#adopt-plain-manifests';
 const PODS = ['ledgerline-0', 'ledgerline-1', 'ledgerline-2'];
 const secretOf = (name: string, certificate: string): string =>
   `kubectl create secret generic ${name}-tls --from-file="$certs/ca.crt" \\
     --from-file=tls.crt="$certs/${certificate}.crt" --from-file=tls.key="$certs/${certificate}.key"`;
-/** The manual no longer teaches a new installation of the manifests. */
+/** These run in the source of the last release, which has the manifests. */
 const INSTALLATION = [
   ...PODS.flatMap((pod) => [`ledgerline certs init ${pod} --san ${pod}.ledgerline --dir "$certs"`, secretOf(pod, pod)]),
   'kubectl create configmap ledgerline-crl --from-file="$certs/crl.pem"',

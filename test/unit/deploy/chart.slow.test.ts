@@ -20,6 +20,7 @@ import { schema } from '../../../cmd/server/config-schema.ts';
 import { parseConfig } from '../../../cmd/server/server-config.ts';
 import { RETIRED_NODE_KEYS } from '../../../cmd/shared/retired-names.ts';
 import { MEMBERS_MAX } from '../../../consensus/vocabulary/limits.ts';
+import { LAST_RELEASE } from '../../support/last-release.ts';
 import { yamlIn } from '../../support/page.ts';
 import { needs } from '../../support/prerequisites.ts';
 import { temporaryDirectory } from '../../support/processes.ts';
@@ -27,7 +28,7 @@ import { environmentOf, find, helm, idOf, type Manifest, podsOf, render } from '
 
 const read = (path: string): string => readFileSync(`deploy/${path}`, 'utf8');
 const MINIMAL = { image: { repository: 'ledgerline' }, archive: { url: 's3://acme/ledger' } };
-const MOVED = yamlIn('docs/upgrades/manifests.md');
+const MOVED = yamlIn('docs/reference/chart.md#adopt-plain-manifests');
 const FULL = {
   ...yamlIn('docs/operating/kubernetes.md#install'),
   ...yamlIn('docs/operating/kubernetes.md#publish-to-a-broker'),
@@ -254,7 +255,9 @@ describe('the rendered chart', { skip: needs('Helm') }, () => {
     assert.notDeepEqual(templateOf({ config: {} }), template);
   });
 
-  test('keeps the names, immutable fields and configuration of a moved installation', () => {
+  test('keeps the names, immutable fields and configuration of a moved installation', { skip: needs('the release history') }, () => {
+    const released = (file: string) =>
+      parse(execFileSync('git', ['show', `${LAST_RELEASE}:deploy/kubernetes/${file}.yaml`], { encoding: 'utf8' }));
     const fixedOf = ({ spec }: Manifest) => [
       spec.selector,
       spec.serviceName,
@@ -270,10 +273,10 @@ describe('the rendered chart', { skip: needs('Helm') }, () => {
       'gateway/service',
       'gateway/disruption-budget',
     ]) {
-      const old = parse(read(`kubernetes/${file}.yaml`));
+      const old = released(file);
       assert.deepEqual(fixedOf(find(releases.moved, idOf(old))), fixedOf(old), file);
     }
-    assert.deepEqual(parse(find(releases.moved, 'ConfigMap/ledgerline-node').data['node.yaml']), parse(read('kubernetes/node.yaml')));
+    assert.deepEqual(parse(find(releases.moved, 'ConfigMap/ledgerline-node').data['node.yaml']), released('node'));
   });
 
   test('keeps gateways and feeds off until a restore is reconciled', () => {

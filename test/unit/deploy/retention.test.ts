@@ -6,7 +6,7 @@ import { parse } from 'yaml';
 import { yamlIn } from '../../support/page.ts';
 
 test('no shipped configuration limits the retention', () => {
-  for (const file of ['deploy/node.yaml', 'deploy/compose.yaml', 'deploy/kubernetes/node.yaml', 'docs/operating/maintenance.md'])
+  for (const file of ['deploy/node.yaml', 'deploy/compose.yaml', 'docs/operating/maintenance.md'])
     assert.doesNotMatch(readFileSync(file, 'utf8'), /retention: (?!everything)/i, file);
 });
 

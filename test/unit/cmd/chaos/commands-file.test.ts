@@ -95,14 +95,12 @@ for (const [name, [content, message]] of Object.entries(INVALID)) {
 test('the examples name the nodes of the deployments that they control', async () => {
   const configOf = (path: string) => parse(readFileSync(path, 'utf8')).cluster;
   const members = configOf('deploy/node.yaml').initialMembers.map(({ id }: { id: string }) => id);
-  const pods = Array.from({ length: configOf('deploy/kubernetes/node.yaml').places.first }, (_, at) => `ledgerline-${at}`);
   const summaryOf = async (name: string) => {
     const commands = await readCommandsFile(`deploy/chaos/${name}.yaml`);
     return [commands.nodes, externalControls(commands)];
   };
   assert.deepEqual(await summaryOf('systemd'), [members, ['processes', 'pauses', 'isolation']]);
   assert.deepEqual(await summaryOf('compose'), [members, ['processes', 'pauses', 'isolation']]);
-  assert.deepEqual(await summaryOf('kubernetes'), [pods, ['processes', 'isolation']]);
   assert.deepEqual(await summaryOf('chart'), [['ledger-0', 'ledger-1', 'ledger-2'], ['processes']]);
 });
 
