@@ -80,7 +80,7 @@ export async function openPayments(ledger: Ledgerline) {
       decide('refund.v1', key, request, async (decision) => {
         const payment = await retained(decision, accounts.transaction(request.payment));
         if (payment?.type !== 'payment.v1' && payment?.type !== 'capture.v1') decision.refuse('UNKNOWN_PAYMENT');
-        // This account exists only if a plain transfer has refunded the payment (docs/upgrades/recipes.md).
+        // This account exists only if a plain transfer has refunded the payment.
         if ((await accounts.get(`refunded:${request.payment}`)) !== undefined) decision.refuse('LEGACY_PAYMENT');
         // Without its record, a legacy instance cannot refund the payment again.
         const record = `payments/${request.payment}`;

@@ -37,7 +37,7 @@ async function dayAccount(accounts: Accounts, { user, at, dailyLimit }: Authoris
   const [date, day] = [at.toISOString().slice(0, 10), Math.floor(at.getTime() / DAY_MS)];
   const id = `network:${user}:${day % DAY_ACCOUNTS}`;
   const [legacy, existing] = await accounts.get([`network:${user}:${date}`, id]);
-  // A day that began under the legacy recipe keeps its account (docs/upgrades/recipes.md).
+  // A day that already has an account of its own keeps it, with its limit.
   if (legacy !== undefined) return legacy.id;
   if (existing === undefined) {
     const ids = Array.from({ length: DAY_ACCOUNTS }, (_, number) => `network:${user}:${number}`);

@@ -1,7 +1,5 @@
 // The code of docs/recipes/disputes.md: books a chargeback with its fee, and undoes both if the merchant wins.
 import { type Ledgerline, LedgerlineError } from '@ledgerline/client';
-import { errorOf, isLegacyPayment } from './earlier-results.ts';
-import { checkPaymentMigrated } from './legacy-records.ts';
 import { ignoreRepeat, isRepeat } from './repeated-step.ts';
 
 /** Only a concurrent refund causes another attempt, and a payment has at most 255 partial refunds. */
@@ -22,8 +20,6 @@ type Attempt = { readonly key: string; readonly replaces: string[]; readonly of:
 export async function openDispute(ledger: Ledgerline, dispute: Dispute, prefix = '') {
   const { id, payment, merchant, amount, fee } = dispute;
   const [key, of] = [`${prefix}dispute:${id}`, `${prefix}payment:${payment}`];
-  if (await isLegacyPayment(ledger.accounts(), payment, prefix)) throw new Error(`${payment} is a legacy payment`);
-  await checkPaymentMigrated(ledger, { id: payment, key, prefix });
   const earlier: string[] = [];
   // A decline is permanent under its key, so every call tries the same keys, and at most one of them posts.
   for (let attempt = 0; ; attempt++) {
@@ -64,7 +60,12 @@ async function postWithExcess(ledger: Ledgerline, dispute: Dispute, { key, repla
     if (!LedgerlineError.is(error) || error.code !== 'KEY_REUSED') throw error;
     // An earlier call found another remainder. Its result stands.
     const first = await ledger.accounts().transaction(key);
-    if (first?.type !== 'dispute.v1') throw errorOf(key, first);
+    const { offset, declined } = first ?? {};
+    if (declined !== undefined) {
+      throw new LedgerlineError('DECLINED', `${key} was declined`, { offset, declined, duplicate: true });
+    }
+    if (first?.status === 'void') throw new LedgerlineError('VOID', `${key} was cancelled`, { offset });
+    if (first?.type !== 'dispute.v1') throw error;
     return { key, isRefund: first.reverses.length > 0 || first.partlyReverses !== undefined };
   }
 }

@@ -1,7 +1,6 @@
 // The code of docs/recipes/marketplace-checkout.md: pays sellers, fees and tax atomically, once for each order.
 import { type Ledgerline, LedgerlineError } from '@ledgerline/client';
-import { earlierCheckout } from './earlier-results.ts';
-import { checkOrderMigrated } from './legacy-records.ts';
+import { isRepeat } from './repeated-step.ts';
 
 export interface Order {
   readonly id: string;
@@ -26,7 +25,6 @@ export async function checkout(ledger: Ledgerline, attempt: string, order: Order
     { from, to: 'tax', amount: total(19n) },
     { from, to: 'fees', amount: total(10n) },
   ];
-  await checkOrderMigrated(ledger, { id: order.id, key, marker, prefix });
   try {
     const payment = ledger.begin({ type: 'checkout.v1', key });
     payment.hold({ id: marker, from, to: 'fees', amount: 0n }).release({ hold: marker });
@@ -35,7 +33,7 @@ export async function checkout(ledger: Ledgerline, attempt: string, order: Order
   } catch (error) {
     if (!LedgerlineError.is(error)) throw error;
     if (error.code === 'DECLINED' && error.reason === 'HOLD_EXISTS') return 'already paid';
-    if (error.code === 'KEY_REUSED') return earlierCheckout(ledger.accounts(), { key, marker, legs });
+    if (isRepeat(error)) return 'paid';
     throw error;
   }
 }

@@ -1,7 +1,6 @@
 // The code of docs/recipes/partial-refund.md: refunds a payment in parts, with a proportional share of its fee.
 import { type Ledgerline, LedgerlineError } from '@ledgerline/client';
-import { checkEarlierPayment, earlierRefund, isLegacyPayment } from './earlier-results.ts';
-import { checkPaymentMigrated } from './legacy-records.ts';
+import { ignoreRepeat, isRepeat } from './repeated-step.ts';
 
 type Payment = { readonly id: string; readonly from: string; readonly to: string; readonly amount: bigint };
 type Refund = { readonly id: string; readonly payment: string; readonly amount?: bigint };
@@ -13,28 +12,20 @@ export async function pay(ledger: Ledgerline, { id, from, to, amount }: Payment,
     { from, to, amount: amount - fee },
     { from, to: 'fees', amount: fee },
   ];
-  try {
-    await ledger.accounts().transfer({ type: 'payment.v1', key, legs });
-  } catch (error) {
-    if (!LedgerlineError.is(error) || error.code !== 'KEY_REUSED') throw error;
-    await checkEarlierPayment(ledger.accounts(), key, { from, to, amount });
-  }
+  await ledger.accounts().transfer({ type: 'payment.v1', key, legs }).catch(ignoreRepeat);
 }
 
 /** Without `amount`, refunds all that is left. Rejects with DECLINED if the payee has insufficient funds. */
 export async function refund(ledger: Ledgerline, { id, payment, ...rest }: Refund, prefix = ''): Promise<string> {
   const part = 'amount' in rest ? { amount: rest.amount } : {};
   if (part.amount !== undefined && part.amount <= 0n) return 'not refundable';
-  const accounts = ledger.accounts();
   const request = { ...part, key: `${prefix}refund:${id}`, of: `${prefix}payment:${payment}` };
-  if (await isLegacyPayment(accounts, payment, prefix)) return earlierRefund(accounts, { ...request, isLegacy: true });
-  await checkPaymentMigrated(ledger, { id: payment, key: request.key, prefix });
   try {
-    await accounts.reverse({ type: 'refund.v1', ...request });
+    await ledger.accounts().reverse({ type: 'refund.v1', ...request });
     return 'refunded';
   } catch (error) {
     if (!LedgerlineError.is(error)) throw error;
-    if (error.code === 'KEY_REUSED') return earlierRefund(accounts, { ...request, isLegacy: false });
+    if (isRepeat(error)) return 'refunded';
     if (error.reason === 'UNKNOWN_TRANSFER') return 'unknown payment';
     if (error.reason === 'EXCEEDS_ORIGINAL' || error.reason === 'ALREADY_REVERSED') return 'not refundable';
     throw error;

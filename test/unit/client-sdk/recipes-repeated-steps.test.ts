@@ -5,14 +5,15 @@ import { memoryLedger } from '@ledgerline/client/testing';
 import { authorise, cancel, chargeBack, clear, refund } from '../../../client-sdk/examples/recipes/card-authorisation.ts';
 import { refundSale, sell } from '../../../client-sdk/examples/recipes/delayed-funds.ts';
 import { winDispute } from '../../../client-sdk/examples/recipes/disputes.ts';
+import { checkout } from '../../../client-sdk/examples/recipes/marketplace-checkout.ts';
 import { postLine } from '../../../client-sdk/examples/recipes/month-end-close.ts';
-import { pay } from '../../../client-sdk/examples/recipes/partial-refund.ts';
+import { pay, refund as refundPayment } from '../../../client-sdk/examples/recipes/partial-refund.ts';
 import { captureMetered, openMeters, payMetered, refundMetered } from '../../../client-sdk/examples/recipes/spending-limits.ts';
 import { topUp } from '../../../client-sdk/examples/recipes/wallet-top-up.ts';
 
 const id = 'customer-null';
 const DAY_MS = 24 * 3_600_000;
-const ACCOUNTS = 'bank provider to-return wallets:a sellers:s merchants:m payouts fees suspense network:other shop'.split(' ');
+const ACCOUNTS = 'bank provider to-return wallets:a sellers:s merchants:m payouts fees suspense network:other shop tax'.split(' ');
 
 async function openLedger(context: TestContext) {
   const testing = await memoryLedger({ startTime: Date.UTC(2026, 0, 15, 12) });
@@ -68,6 +69,13 @@ test('a capture and a refund that were interrupted after their first step restor
   await twice(() => refundMetered(accounts, { id, payment: id, amount: 2n }), 'ok');
   assert.equal(await payMetered(ledger, { ...payment, id: 'over', amount: 7n }), 'CONDITION_FAILED');
   assert.equal(await payMetered(ledger, { ...payment, id: 'rest', amount: 6n }), 'ok');
+});
+
+test('a checkout, and a payment with its refund', async (context) => {
+  const { ledger, twice } = await openLedger(context);
+  await twice(() => checkout(ledger, id, { id: 'o1', buyer: 'a', items: [{ seller: 's', price: 100n }] }), 'paid');
+  await twice(() => pay(ledger, { id, from: 'bank', to: 'shop', amount: 100n }));
+  await twice(() => refundPayment(ledger, { id, payment: id, amount: 40n }), 'refunded');
 });
 
 test('an id that is only an absent value is still reported, because it may be another charge', async (context) => {
