@@ -114,7 +114,8 @@ async function restoreUnused(accounts: Accounts, payment: string, prefix: string
 export async function refundMetered(accounts: Accounts, { id, payment, amount }: Part, prefix = '') {
   const [key, paymentKey] = [`${prefix}metered-refund:${id}`, `${prefix}metered:${payment}`];
   const original = await originalOf(accounts, paymentKey);
-  const { key: of = paymentKey, legs } = original.holds.length > 0 ? await captureOf(accounts, paymentKey) : original;
+  const { key: of, legs } = original.holds.length > 0 ? await captureOf(accounts, paymentKey) : original;
+  if (of === undefined) throw new Error(`another caller has captured ${paymentKey}, and must refund it`);
   // Only the first leg is money. Reversing the others would credit the meters in whichever period is current.
   const amounts = legs.map((_, index) => (index === 0 ? amount : 0n));
   const result = await resultOf(accounts.reverse({ key, of, amounts }));

@@ -300,3 +300,16 @@ test('a service that cannot read the meters learns which right it lacks, and its
   assert.equal(await refundMetered(ledger.accounts(), part, 'desk:'), 'ok');
   await assertLeft(2_00n);
 });
+
+test('a refund fails if the key of the capture is hidden from the service, and changes nothing', async (context) => {
+  const { testing, accounts, now } = await start(context);
+  const ids = ['alice', 'shop', 'meters', 'meters:*'];
+  await accounts.grant({ key: 'grant', name: 'desk', keyPrefix: 'desk:', debit: ids, credit: ids, read: ids });
+  await using ledger = await Ledgerline.connect(testing.url, { onBehalfOf: { name: 'desk', role: 'scoped' } });
+  const payment = { id: 'p1', from: 'alice', to: 'shop', amount: 6_00n, at: now(), limits: [DAILY], holdUntil: now(DAY_MS) };
+  await payMetered(ledger, payment, 'desk:');
+  await accounts.capture({ type: 'metered-capture.v1', key: 'support:c1', hold: 'desk:metered:p1' });
+  const offset = await testing.ledger.committedOffset();
+  await assert.rejects(refundMetered(ledger.accounts(), { id: 'r1', payment: 'p1', amount: 2_00n }, 'desk:'), /another caller/);
+  assert.equal(await testing.ledger.committedOffset(), offset);
+});
