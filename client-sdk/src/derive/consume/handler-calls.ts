@@ -31,15 +31,16 @@ async function callWithTimeout(ms: number, outer: AbortSignal, run: (signal: Abo
   const forward = (): void => controller.abort(outer.reason);
   if (outer.aborted) forward();
   outer.addEventListener('abort', forward);
+  let timeout: LedgerlineError | undefined;
   const orElse = (): never => {
-    const error = new LedgerlineError('DEADLINE', `the handler did not return within ${ms} ms`, { hint: TIMEOUT_HINT });
-    controller.abort(error);
-    throw error;
+    timeout = new LedgerlineError('DEADLINE', `the handler did not return within ${ms} ms`, { hint: TIMEOUT_HINT });
+    throw timeout;
   };
   try {
-    // With this `await`, a handler that returns on abort settles after the timeout, and acknowledges nothing.
-    return await within(async () => await run(controller.signal), { timeoutMs: ms, startTimer: startPlainTimer, orElse });
+    return await within(async () => run(controller.signal), { timeoutMs: ms, startTimer: startPlainTimer, orElse });
   } finally {
+    // The outcome is settled by now, so a handler that returns on abort acknowledges nothing.
+    if (timeout !== undefined) controller.abort(timeout);
     outer.removeEventListener('abort', forward);
   }
 }
