@@ -9,6 +9,7 @@ export { wasRestoredPaused } from './admin/pause-status.ts';
 export { replayBatch } from './admin/replay.ts';
 export type { RetiredOptions } from './api/api-connect.ts';
 export { EARLIER_ATTEMPT, isPauseError, keyReusedHint, NEW_ATTEMPT } from './api/errors.ts';
+export { StoreTimeoutError } from './api/store-timeout-error.ts';
 export { sleep } from './cluster/backoff.ts';
 export { CHANNEL_OPTIONS, NodeConnection, TransportError } from './cluster/connection.ts';
 export { handshakeOptions, RAW_SOCKET_OPTION } from './cluster/dial-credentials.ts';

@@ -1,6 +1,6 @@
 // Reports the state of a feed in its log, its metrics and its readiness probe.
 import type { Consumer, FollowState, PartitionLag } from '@ledgerline/client';
-import { isResponseTimeout, STORE_HINT, sleep, TransportError } from '@ledgerline/client/internal';
+import { isResponseTimeout, STORE_HINT, StoreTimeoutError, sleep, TransportError } from '@ledgerline/client/internal';
 import type { Logger } from 'pino';
 import type { ScrapeTarget } from '../server/metrics/metrics-server.ts';
 import { describeError } from '../shared/exit.ts';
@@ -111,7 +111,7 @@ function failureFields(cause: unknown): Record<string, unknown> {
   // gRPC describes a dropped connection in terms of HTTP/2 frames.
   const isDropped = cause instanceof TransportError && /RST_STREAM|Connection dropped|Call cancelled|ECONNRESET/.test(message);
   const reason = isDropped ? `lost the connection to the node at ${cause.address}; reconnecting` : message;
-  const isStoreHung = isResponseTimeout(cause) || /^(?:no PostgreSQL connection within|the store did not renew the lease)/.test(message);
+  const isStoreHung = isResponseTimeout(cause) || cause instanceof StoreTimeoutError;
   return {
     reason,
     hint: hint || (isStoreHung ? STORE_HINT : undefined),

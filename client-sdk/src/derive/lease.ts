@@ -7,6 +7,7 @@
 import { randomUUID } from 'node:crypto';
 import type { Records, Store } from '../api/api-store.ts';
 import { messageOf } from '../api/stopped-error.ts';
+import { StoreTimeoutError } from '../api/store-timeout-error.ts';
 import { sleep } from '../cluster/backoff.ts';
 import { GrowingTimeout } from '../cluster/growing-timeout.ts';
 import { within } from '../cluster/within.ts';
@@ -196,7 +197,7 @@ class Lease {
     const watch = setInterval(() => {
       if (performance.now() - this.#renewedAt <= this.#timeoutMs - this.#renewMs) return;
       held.abort();
-      this.#options.onRetry?.(this.#outage?.cause ?? new Error('the store did not renew the lease in time'));
+      this.#options.onRetry?.(this.#outage?.cause ?? new StoreTimeoutError('the store did not renew the lease in time'));
     }, this.#renewMs / 2);
     // Stop the timer even if a call to the store never returns.
     held.signal.addEventListener('abort', () => clearInterval(watch), { once: true });

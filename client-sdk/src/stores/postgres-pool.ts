@@ -1,5 +1,6 @@
 // Checks connections out of the service's pool with a timeout, and keeps their `error` events from crashing the
 // process.
+import { StoreTimeoutError } from '../api/store-timeout-error.ts';
 import { GrowingTimeout } from '../cluster/growing-timeout.ts';
 import { within } from '../cluster/within.ts';
 import { isServerError, isTransientError } from './postgres-errors.ts';
@@ -132,7 +133,9 @@ export class Connections {
     this.#waiters.add(waiter);
     const cancel = startTimeout(this.timeoutMs, () => {
       this.#waiters.delete(waiter);
-      waiter.reject(new Error(`no PostgreSQL connection within ${this.timeoutMs} ms: check the server and the size of the pool`));
+      waiter.reject(
+        new StoreTimeoutError(`no PostgreSQL connection within ${this.timeoutMs} ms: check the server and the size of the pool`),
+      );
     });
     return { promise, waiter, cancel };
   }
@@ -140,7 +143,8 @@ export class Connections {
   /** The timeout repeats, because the handshake of a queued call starts only when the pool has a free slot. */
   async #connect(): Promise<PostgresConnection> {
     const { connecting, abortHandshake } = startCheckout(this.#pool);
-    const abort = (): void => abortHandshake(new Error(`no PostgreSQL connection within ${this.timeoutMs} ms: the handshake timed out`));
+    const abort = (): void =>
+      abortHandshake(new StoreTimeoutError(`no PostgreSQL connection within ${this.timeoutMs} ms: the handshake timed out`));
     const timer = setInterval(() => setImmediate(abort), this.timeoutMs).unref();
     return connecting.finally(() => clearInterval(timer));
   }

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { LedgerlineError } from '@ledgerline/client';
-import { STORE_HINT, TransportError } from '@ledgerline/client/internal';
+import { STORE_HINT, StoreTimeoutError, TransportError } from '@ledgerline/client/internal';
 import { pino } from 'pino';
 import { FeedMonitor } from '../../../../cmd/feeds/feed-monitor.ts';
 import { outageOf } from '../../../../cmd/feeds/outage.ts';
@@ -22,13 +22,13 @@ test('the log of a feed suppresses repeats, but never a recovery or a new outage
 test('the log of a hung database has an event in every line, and a hint for every retry', () => {
   const lines: { readonly event?: string; readonly code?: string; readonly hint?: string }[] = [];
   const monitor = new FeedMonitor('mirror/ledger', pino({}, { write: (line) => void lines.push(JSON.parse(line)) }));
-  const reasons = [
-    'PostgreSQL did not respond within 5000 ms',
-    'no PostgreSQL connection within 5000 ms: the handshake timed out',
-    'the store did not renew the lease in time',
-    'other',
+  const causes = [
+    new Error('PostgreSQL did not respond within 5000 ms'),
+    new StoreTimeoutError('no PostgreSQL connection within 5000 ms: the handshake timed out'),
+    new StoreTimeoutError('the store did not renew the lease in time'),
+    new Error('other'),
   ];
-  for (const reason of reasons) monitor.noteState({ kind: 'retrying', cause: new Error(reason) });
+  for (const cause of causes) monitor.noteState({ kind: 'retrying', cause });
   monitor.noteWarning(Object.assign(new Error('the mirror cannot use its store'), { code: 'LEDGERLINE_STORE_OUTAGE' }));
   assert.deepEqual(
     lines.map(({ event, code, hint }) => [event, code ?? hint]),
