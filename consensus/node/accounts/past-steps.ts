@@ -96,7 +96,7 @@ export class PastSteps {
     const { undone, stored, firstOffset } = sums;
     if (undone.nextOffset <= this.#endOf(sums)) {
       const maySearch = stored === undefined && undone.excludesRest && this.#view === undefined && timers.monotonic() >= this.#searchAt;
-      if (maySearch) await Promise.race([this.#searchBalances(sums, log), closableTimers.wait(SEARCH_WAIT_MS)]);
+      if (maySearch) await closableTimers.within(this.#searchBalances(sums, log), SEARCH_WAIT_MS);
       if (undone.nextOffset <= this.#endOf(sums)) await this.#readLog(sums, log);
       return { ...PROGRESS, progress: { done: undone.nextOffset - firstOffset, total: this.#endOf(sums) + 1 - firstOffset } };
     }

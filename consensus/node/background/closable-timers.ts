@@ -26,17 +26,17 @@ export class ClosableTimers {
 
   /** Resolves after `ms`, or as soon as the partition closes. */
   wait(ms: number): Promise<void> {
-    if (this.#closed) return Promise.resolve();
-    return new Promise((resolve) => {
-      let cancel: Cancel = () => undefined;
-      const done = () => {
-        cancel();
-        this.#waiting.delete(done);
-        resolve();
-      };
-      this.#waiting.add(done);
-      cancel = this.#timers.after(ms, done);
-    });
+    return this.#startWait(ms).ended;
+  }
+
+  /** Settles like `work`, or resolves with `undefined` when `wait(ms)` would. The work then continues. */
+  async within<T>(work: Promise<T>, ms: number): Promise<T | undefined> {
+    const { ended, end } = this.#startWait(ms);
+    try {
+      return await Promise.race([work, ended]);
+    } finally {
+      end();
+    }
   }
 
   /** Yields to the event loop: resolves at the end of this iteration, after pending I/O has been handled. */
@@ -49,5 +49,20 @@ export class ClosableTimers {
   close(): void {
     this.#closed = true;
     for (const done of [...this.#waiting]) done();
+  }
+
+  #startWait(ms: number): { readonly ended: Promise<undefined>; readonly end: () => void } {
+    let end = (): void => undefined;
+    if (this.#closed) return { ended: Promise.resolve(undefined), end };
+    const ended = new Promise<undefined>((resolve) => {
+      let cancel: Cancel = () => undefined;
+      end = () => {
+        if (this.#waiting.delete(end)) cancel();
+        resolve(undefined);
+      };
+      this.#waiting.add(end);
+      cancel = this.#timers.after(ms, end);
+    });
+    return { ended, end };
   }
 }

@@ -127,7 +127,7 @@ export class UsableLog {
     const { storage, snapshots, closableTimers } = this.#context;
     // Do not wait for the full repair: the needed entries may be repaired first, and others may be unrepairable.
     const repaired = this.#repairer.repair().catch(() => undefined);
-    await Promise.race([repaired, closableTimers.wait(REPAIR_RETRY_MS)]);
+    await closableTimers.within(repaired, REPAIR_RETRY_MS);
     const replica = this.#context.replica();
     const next = (replica?.appliedIndex ?? 0) + 1;
     const range = storage.damage.find(({ from, to }) => from <= next && next <= to);

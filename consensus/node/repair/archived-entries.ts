@@ -22,7 +22,7 @@ export async function archivedEntries(context: ArchiveContext, range: EntryRange
     if (!(error instanceof ArchiveUnavailableError)) throw error;
     return isAbsent(error, archive, range.from) ? [] : ('unavailable' as const);
   });
-  return Promise.race([read, closableTimers.wait(READ_WAIT_MS).then(() => 'unavailable' as const)]);
+  return (await closableTimers.within(read, READ_WAIT_MS)) ?? 'unavailable';
 }
 
 /** Whether a failed read shows that the archive lacks the entry: it starts after it, has lost it, or ends before it. */
