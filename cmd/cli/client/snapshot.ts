@@ -116,7 +116,7 @@ export function differences(nodes: readonly NodeSnapshots[]): string[] {
   return [...byIndex]
     .filter(([, digests]) => digests.size > 1)
     .map(([index, digests]) => {
-      const groups = [...digests].map(([digest, group]) => `${group.join(', ')} have ${digest.slice(0, DIGEST_DIGITS)}`);
+      const groups = [...digests].map(([digest, group]) => `${group.join(', ')} have ${abbreviated(digest, DIGEST_DIGITS)}`);
       return `the states at index ${index} differ: ${groups.join('; ')}`;
     });
 }

@@ -20,7 +20,6 @@ const RUNBOOK = 'docs/operating/runbook.md';
 const CANNOT_ARCHIVE = `${RUNBOOK}#a-node-cannot-archive`;
 /** The number of hex digits of a cluster id to display. */
 const CLUSTER_DIGITS = 12;
-const RESTORED_FROM = 'the archive from which this node was restored';
 
 type Location = Pick<ArchiveSource, 'settings' | 'keyFile'>;
 type Subject = Pick<Machine, 'config' | 'env' | 'pid'>;
@@ -29,7 +28,8 @@ type Subject = Pick<Machine, 'config' | 'env' | 'pid'>;
 interface Earlier {
   readonly location: Location;
   readonly cluster: string | undefined;
-  readonly description: string;
+  /** Whether the node was restored from it. */
+  readonly isSource: boolean;
 }
 
 /** Checks the configured archive and the earlier ones. Reports nothing if there is none. */
@@ -53,7 +53,6 @@ export async function machineArchiveFindings(machine: Subject): Promise<readonly
 
 /** The archives of the record and of `history.archives`, whose settings take precedence. */
 function earlierArchives({ source, own }: ArchiveRecord, cluster: string | undefined, { config }: Subject): Earlier[] {
-  const description = 'an earlier archive of this cluster';
   const byUrl = new Map<string, Earlier>();
   const newer = own.filter(({ settings }) => settings.url === config.archive?.settings.url);
   for (const location of config.archive === undefined ? [] : own) {
@@ -61,15 +60,15 @@ function earlierArchives({ source, own }: ArchiveRecord, cluster: string | undef
     const addsHistory = location.starts.some(
       (start, at) => start !== null && newer.every(({ starts }) => start < (starts[at] ?? Number.POSITIVE_INFINITY)),
     );
-    if (addsHistory) byUrl.set(location.settings.url, { location, cluster, description });
+    if (addsHistory) byUrl.set(location.settings.url, { location, cluster, isSource: false });
     newer.push(location);
   }
   if (source !== undefined) {
-    const restored = { cluster: source.earlier[0]?.cluster, description: RESTORED_FROM };
+    const restored = { cluster: source.earlier[0]?.cluster, isSource: true };
     byUrl.set(source.settings.url, { location: source, ...restored });
   }
   for (const location of config.history?.archives ?? [])
-    byUrl.set(location.knownAs, { cluster: undefined, description, ...byUrl.get(location.knownAs), location });
+    byUrl.set(location.knownAs, { cluster: undefined, isSource: false, ...byUrl.get(location.knownAs), location });
   return [...byUrl.values()];
 }
 
@@ -114,7 +113,7 @@ async function originalFinding(
   machine: Subject,
 ): Promise<Finding | undefined> {
   const { url } = listed.location.settings;
-  const copy = all.find(({ description }) => description === RESTORED_FROM);
+  const copy = all.find(({ isSource }) => isSource);
   if (copy === undefined || listed.cluster !== undefined || source?.earlier.some((link) => link.url === url)) return undefined;
   // `earlierFinding` reports the failures.
   const identityOf = async (earlier: Earlier) => (await inspectEarlier(earlier, source, machine).catch(() => undefined))?.identity;
@@ -126,7 +125,8 @@ async function originalFinding(
 }
 
 async function earlierFinding(earlier: Earlier, source: Location | undefined, machine: Subject): Promise<Finding> {
-  const { cluster, description } = earlier;
+  const { cluster, isSource } = earlier;
+  const description = isSource ? 'the archive from which this node was restored' : 'an earlier archive of this cluster';
   const { url } = earlier.location.settings;
   const archive = await inspectEarlier(earlier, source, machine);
   if (archive !== undefined && archive.identity.cluster === (cluster ?? archive.identity.cluster))
