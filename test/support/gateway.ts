@@ -1,10 +1,10 @@
 // Starts `ledgerline gateway` processes for the process tests. The assertions are in the tests.
-import { type ChildProcess, spawn } from 'node:child_process';
-import { once } from 'node:events';
+import type { ChildProcess } from 'node:child_process';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { DevCluster } from '../../cmd/testkit/dev-cluster.ts';
-import { type CleanupScope, firstLine, MAIN, variablesFor } from './processes.ts';
+import { type CleanupScope, MAIN, variablesFor } from './processes.ts';
+import { WatchedProcess } from './watched-process.ts';
 
 export interface TestGateway {
   /** The base URL, without a trailing slash. */
@@ -37,24 +37,14 @@ export async function startGateway(
 ): Promise<TestGateway> {
   const { args = [], listen = '127.0.0.1:0' } = options;
   const variables = typeof cluster === 'string' ? { LEDGERLINE_URL: cluster } : variablesFor(cluster);
-  const child = spawn(process.execPath, [options.program ?? MAIN, 'gateway', '--listen', listen, '-o', 'json', ...args], {
-    env: { XDG_CONFIG_HOME: join(tmpdir(), 'no-such-directory'), ...variables, ...options.env },
-    stdio: ['ignore', 'pipe', 'pipe'],
-  });
-  const exited = once(child, 'close');
-  let log = '';
-  child.stderr.setEncoding('utf8').on('data', (text: string) => {
-    log += text;
-  });
-  const stop = async (signal: NodeJS.Signals = 'SIGTERM'): Promise<number | null> => {
-    child.kill(signal);
-    await exited;
-    return child.exitCode;
-  };
-  scope.after(async () => void (await stop('SIGKILL')));
-  const line = await firstLine(child).catch(async (cause: unknown) => {
-    await exited;
-    throw new Error(`the gateway did not start: ${log}`, { cause });
-  });
-  return { http: (JSON.parse(line) as { readonly http: string }).http, process: child, log: () => log, stop };
+  const gateway = new WatchedProcess(
+    scope,
+    [process.execPath, options.program ?? MAIN, 'gateway', '--listen', listen, '-o', 'json', ...args],
+    {
+      env: { XDG_CONFIG_HOME: join(tmpdir(), 'no-such-directory'), ...variables, ...options.env },
+      stopSignal: 'SIGKILL',
+    },
+  );
+  const { http } = await gateway.waitFor((out) => JSON.parse(out.split('\n')[0] ?? '') as { readonly http: string });
+  return { http, process: gateway.child, log: () => gateway.err, stop: (signal = 'SIGTERM') => gateway.stop(signal) };
 }

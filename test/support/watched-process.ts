@@ -10,26 +10,36 @@ export interface WatchOptions extends Pick<SpawnOptions, 'cwd' | 'env'> {
 }
 
 export class WatchedProcess {
+  readonly child: ChildProcess;
   readonly #name: string;
-  readonly #child: ChildProcess;
+  readonly #ended: Promise<unknown>;
   #out = '';
   #err = '';
 
   constructor(scope: CleanupScope, [command, ...args]: readonly [string, ...string[]], { stopSignal, ...options }: WatchOptions) {
     this.#name = `\`${args.join(' ')}\``;
     const child = spawn(command, args, { ...options, stdio: ['ignore', 'pipe', 'pipe'] });
-    this.#child = child;
+    this.child = child;
     child.stdout.setEncoding('utf8').on('data', (text: string) => {
       this.#out += text;
     });
     child.stderr.setEncoding('utf8').on('data', (text: string) => {
       this.#err += text;
     });
-    const ended = new Promise((resume) => child.once('close', resume));
-    scope.after(async () => {
-      child.kill(stopSignal);
-      await ended;
-    });
+    this.#ended = new Promise((resume) => child.once('close', resume));
+    scope.after(async () => void (await this.stop(stopSignal)));
+  }
+
+  /** Its standard error so far. */
+  get err(): string {
+    return this.#err;
+  }
+
+  /** Sends the signal, and resolves with the exit code. Idempotent. */
+  async stop(signal: NodeJS.Signals): Promise<number | null> {
+    this.child.kill(signal);
+    await this.#ended;
+    return this.child.exitCode;
   }
 
   /** Its state and its output, for the message of a failure. */
@@ -54,6 +64,6 @@ export class WatchedProcess {
   }
 
   get #exit(): number | string | null {
-    return this.#child.exitCode ?? this.#child.signalCode;
+    return this.child.exitCode ?? this.child.signalCode;
   }
 }
