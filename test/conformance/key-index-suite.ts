@@ -181,7 +181,7 @@ function loadTests(on: On<KeyStore>): void {
       assert.deepEqual([await index.appliedOffset(1), await index.getMany(1, [keyId(1)])], [7, [undefined]]);
     });
 
-    // Regression test: installing a snapshot of a log with only no-ops and snapshot-points crashed the node.
+    // The snapshot of a log with only no-ops and snapshot-points has no keys, and a node must be able to install it.
     on('an empty load at offset 0 is accepted', async (index, reopen) => {
       await index.load(1, chunksOf([]), 0);
       await index.load(1, chunksOf([]), 0);

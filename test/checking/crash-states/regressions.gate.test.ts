@@ -1,4 +1,4 @@
-// Minimized regression tests for bugs that the crash-state explorer found.
+// Minimal crash states, each of which a rule of recovery must handle.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { defined } from '../../../consensus/vocabulary/assert.ts';
@@ -9,9 +9,9 @@ import { WORKLOADS } from './workloads.ts';
 const HARD_STATE = '/data/partition-0001/hard-state';
 const COPY_BYTES = 4096;
 
-// A process was killed between the write and the fsync of one copy. The next start wrote the other copy while the first
-// was only in the page cache. A power loss that left garbage in both (`hard-state 80:core:9 6:random:1776895949`) then
-// lost the term and vote permanently.
+// A process is killed between the write and the fsync of one copy. The next start must not write the other copy while
+// the first is only in the page cache, or a power loss could leave garbage in both, and lose the term and vote
+// (`hard-state 80:core:9 6:random:1776895949`).
 test('recovery never has writes to both copies of the hard state in flight', async () => {
   const workload = WORKLOADS.find(({ name }) => name === 'hard-state');
   const run = await Run.ofWorkload(defined(workload, 'the workload'));
@@ -31,9 +31,8 @@ test('recovery never has writes to both copies of the hard state in flight', asy
   assert.ok(recoveries > 20);
 });
 
-// A process that was receiving a snapshot exited after a failed fsync. The next one found the data in the page cache,
-// resumed after it, synced pages that were already marked clean, and finished. A later power loss then lost the
-// snapshot (`receiving-a-snapshot 77:random:2444966061`).
+// After a failed fsync, the page cache has data in pages that are marked clean. The next process must not resume a
+// snapshot after that data, which a power loss would lose (`receiving-a-snapshot 77:random:2444966061`).
 test('after any failed fsync, recovery rewrites the data that it relies on', async () => {
   const explorer = new Explorer();
   let tried = 0;
@@ -53,8 +52,8 @@ test('after any failed fsync, recovery rewrites the data that it relies on', asy
   assert.ok(tried > 100, `${tried} states`);
 });
 
-// A process was killed before it synced the directory entry of the hard state. The next one created the first segment,
-// and a power loss kept only one of the two names (`creation 27:core:0 15:core:14`).
+// A process is killed before it syncs the directory entry of the hard state. If the next one created the first segment
+// before syncing it, a power loss could keep only one of the two names (`creation 27:core:0 15:core:14`).
 test('after a kill during creation, recovery survives a power loss at any call', async () => {
   const explorer = new Explorer();
   const run = await explorer.run('creation');

@@ -19,7 +19,7 @@ describe('the destination of a publisher on NATS', { skip: needs('NATS', 'Postgr
   });
   after(() => cleanups.run());
 
-  // The client of NATS never closes a socket on which no greeting has arrived, and each attempt used to leave one.
+  // The client of NATS never closes a socket on which no greeting has arrived, so each attempt must close its own.
   test('accumulates no sockets if it accepts connections and stays silent', async (context) => {
     const shop = await shopOf(context, rig, { name: 'silent', partitions: 1 });
     const sockets: Socket[] = [];
@@ -142,7 +142,7 @@ describe('the destination of a publisher on NATS', { skip: needs('NATS', 'Postgr
     assert.equal(await shop.destination.count(), 0);
   });
 
-  // The last message was of another generation, so the instance used to send its batch again after that message.
+  // The last message is of another generation, so the instance must not send its batch again after that message.
   test('receives nothing from a frozen instance once its successor has written after a move', async (context) => {
     const broker = await startNats(context);
     const shop = await shopOf(context, { ...rig, broker }, { name: 'frozen', partitions: 1 });
@@ -182,7 +182,7 @@ describe('the destination of a publisher on Kafka', { skip: needs('kcat', 'a new
   });
   after(() => cleanups.run());
 
-  // The probe used to ask only whether the client was closed, which it never is by itself.
+  // The probe must contact the broker, because the client never closes by itself.
   test('fails /readyz of an idle publisher while it is down', async (context) => {
     const broker = await startKafka(context);
     const shop = await shopOf(context, { ...rig, broker }, { name: 'idle', partitions: 1 });

@@ -52,7 +52,7 @@ describe('a publisher to a Kafka cluster', { skip: needs('kcat', 'a newer Node.j
     await checkKeys(shop);
   });
 
-  // Each failure used to discard the advertised brokers, so the publisher stopped with the one of --to.
+  // The publisher keeps the advertised brokers after a failure, so it does not depend on the one of --to.
   test('continues over TLS when every broker is replaced', async (context) => {
     const { shop, members, first, second, third } = await bootstrapped(context, parts, 'replaced', SECURED);
     for (const member of [first, second, third]) {

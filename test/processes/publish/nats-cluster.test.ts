@@ -57,8 +57,8 @@ describe('a publisher to a cluster of NATS', { skip: needs('NATS', 'PostgreSQL')
     await shop.checkComplete();
   });
 
-  // Such a server refuses to read a message, which used to count as the stream's refusal and kept the connection. It
-  // still describes the stream, which used to pass the probe.
+  // Such a server still describes the stream, but refuses to read a message. That must fail the probe and end the
+  // connection, and not count as the stream's refusal.
   test('leaves a server without a quorum for the next address', async (context) => {
     const scope = scopeOf(context);
     // The single server stands for the majority, from which the first address is cut off.
@@ -79,7 +79,7 @@ describe('a publisher to a cluster of NATS', { skip: needs('NATS', 'PostgreSQL')
     await idle.check();
   });
 
-  // Each message used to expect the id of the one before it. The follower forgot that id, and skipped all later ones.
+  // A restarted follower forgets the id of the previous message, and would skip every later one that expects it.
   test('leaves every message on a follower that restarts within a batch', async (context) => {
     const scope = scopeOf(context);
     const cluster = await startNatsCluster(scope);
@@ -109,7 +109,7 @@ describe('a publisher to a cluster of NATS', { skip: needs('NATS', 'PostgreSQL')
     );
   });
 
-  // The wait for a turn counts against the timeout of a batch, which thirty turns of a fixed length used to exceed.
+  // The wait for a turn counts against the timeout of a batch, so thirty turns must fit into it.
   test('fails no batch when many partitions have a backlog', async (context) => {
     const scope = scopeOf(context);
     const cluster = await startNatsCluster(scope);

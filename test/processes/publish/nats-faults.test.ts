@@ -51,7 +51,7 @@ describe('a publisher to three replicas', { concurrency: 2 }, () => {
       assert.doesNotMatch(instance.err, /publisher-stream-truncated/);
     });
 
-    // The batch used to wait for its timeout, and then failed.
+    // A batch that the change interrupts must not wait for its timeout.
     test(`fails no batch when a stream of ${version} goes from one replica to three`, { skip }, async (context) => {
       const scope = scopeOf(context);
       const cluster = await startNatsCluster(scope, { program });

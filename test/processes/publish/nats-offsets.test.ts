@@ -211,7 +211,7 @@ describe('a publisher whose checkpoint is behind a NATS stream', { skip: needs('
     assert.deepEqual(losses, [2]);
   });
 
-  // The instance used to remember only the offset, and skipped the new transactions up to it.
+  // A rollback reuses offsets, so an offset alone must not decide which transactions are skipped.
   test('skips nothing in a work queue after a rollback of the ledger', async (context) => {
     const stream = await streamOf(context);
     const { send, regainLease } = stream.link();

@@ -44,7 +44,7 @@ export async function strictFlags(shop: Shop, broker: TestRabbitMq, { user, vers
   return `--to amqp://127.0.0.1:${(proxy.address() as AddressInfo).port} --credentials-file ${file}`;
 }
 
-/** The publisher used to treat the refusal as a missing write permission, and published nothing. */
+/** A refused read is not a missing write permission, so the publisher continues. */
 export async function writeOnlyUser(context: CleanupScope, rig: Rig<TestRabbitMq>): Promise<void> {
   const shop = await shopOf(context, rig, { name: 'writer' });
   await rig.broker.setWriter('writer', { exchange: 'writer' });

@@ -105,7 +105,7 @@ test('a hold that expires leaves money without an order, as the page warns', asy
   assert.equal((await accounts.get('escrow'))?.available, 50_00n);
 });
 
-// Regression test: an empty funding used up the order, so its real funding returned `already funded`.
+// An empty funding would use up the order, and its real funding would return `already funded`.
 test('an order cannot be funded with nothing', async (context) => {
   const { ledger, refund } = await start(context);
   await refund('r1');

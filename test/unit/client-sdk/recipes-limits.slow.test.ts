@@ -169,7 +169,7 @@ test('a refund restores the limit once, and never exceeds the payment or its cap
   await assertLeft(4_00n);
 });
 
-// Regression test: the error of the second step had the outcome `none`, which invites a refund under a new id.
+// The error of the second step must not have the outcome `none`, which invites a refund under a new id.
 for (const [name, call, lastStep, left] of [
   ['refund', refundMetered, 'reverse', 6_00n],
   ['capture', captureMetered, 'transaction', 8_00n],
@@ -217,7 +217,7 @@ test('a plain reversal of an old payment makes room in the current period, as th
   await assertLeft(6_00n);
 });
 
-// Regression test: the refund also erased the count of the other payment.
+// The refund must not erase the count of the other payment.
 test('a refund above the count of a hold that was raised restores nothing', async (context) => {
   const { accounts, now, pay, assertLeft } = await start(context);
   await pay('other', 8_00n);
@@ -228,7 +228,7 @@ test('a refund above the count of a hold that was raised restores nothing', asyn
   await assertLeft(1_00n);
 });
 
-// Regression test: such an id paid, and then the keys of its later steps were too long.
+// Such an id must not pay, because the keys of its later steps would be too long.
 test('a payment is refused if its id is too long for the later steps, or if it names a meter twice', async (context) => {
   const { accounts, clock, now, pay, assertLeft, received } = await start(context, [DAILY, MONTHLY]);
   const id = 'é'.repeat(24);

@@ -105,7 +105,7 @@ test('Fifo keeps order from both ends', () => {
   assert.deepEqual([fifo.size, fifo.shift(), fifo.shift(), fifo.shift(), fifo.shift(), fifo.size], [3, 1, 2, 5, undefined, 0]);
 });
 
-// Regression test: a tail whose consumer always lagged slightly retained everything that it had read.
+// A tail whose consumer always lags slightly must not retain everything that it has read.
 test('a Fifo that never drains releases the items that were removed', () => {
   setFlagsFromString('--expose-gc');
   const collect: () => void = runInNewContext('gc');

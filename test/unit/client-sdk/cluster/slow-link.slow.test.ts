@@ -1,4 +1,4 @@
-// Calls whose every attempt takes longer than its first timeout. They used to fail whatever their deadline was.
+// Calls whose every attempt takes longer than its first timeout still succeed within their deadline.
 import assert from 'node:assert/strict';
 import { describe, type TestContext, test } from 'node:test';
 import { Ledgerline } from '@ledgerline/client';

@@ -1,4 +1,4 @@
-// A scoped caller whose every query for its rights is slow. Its view or consumer used to wait for ever.
+// The view or consumer of a scoped caller makes progress although every query for its rights is slow.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { sleep } from '#client-sdk/dist/src/cluster/backoff.js';

@@ -1,4 +1,4 @@
-// A cluster that always needs more than a second to report its committed offset. No read of a view used to succeed.
+// A view can be read although the cluster always needs more than a second to report its committed offset.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Ledgerline, LedgerlineError } from '@ledgerline/client';

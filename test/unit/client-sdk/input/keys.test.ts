@@ -56,7 +56,7 @@ describe('keys in a cluster of three partitions', () => {
     assert.equal(cluster.logOf(2).transactions.length, 2);
   });
 
-  // Regression test: a retry with a named key reported that nothing was written, although the payment was in the log.
+  // The earlier call may have put the payment in the log.
   test('a retry with the key of an earlier call, generated or named, never has the outcome none for lack of a response', async () => {
     const keys = [await lostAnswer(), await lostAnswer('invoice-7')];
     cluster.leader = '';

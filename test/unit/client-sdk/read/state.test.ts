@@ -75,7 +75,6 @@ describe('state', () => {
     assert.deepEqual([alone.code, alone.retryable], ['FORBIDDEN', true]);
   });
 
-  // Regression test: the deadline interrupted the last attempt, and that was reported as the cause.
   test('a rejection is reported as the cause even if the last attempt timed out', async () => {
     const n2 = cluster.node('n2');
     await ledger.state().get('a', { node: 'n2', at: 'local' });

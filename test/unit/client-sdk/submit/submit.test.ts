@@ -314,7 +314,7 @@ describe('submit', () => {
     }
   });
 
-  // Regression test: the hint wrongly advised adding an address for that node.
+  // The hint must not advise adding an address for that node.
   test("a leader that rejects the client's certificate is not reported as unreachable", async () => {
     await ledger.close();
     ledger = await Ledgerline.connect(`ledgerline://${cluster.node('n2').address}`);

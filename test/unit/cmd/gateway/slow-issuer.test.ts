@@ -1,4 +1,4 @@
-// An issuer that always needs longer than the first timeout. The gateway used to refuse its tokens for ever.
+// The gateway accepts the tokens of an issuer that always needs longer than the first timeout.
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';

@@ -8,7 +8,7 @@ import { needs } from '../../../support/prerequisites.ts';
 
 const MiB = 1024 * 1024;
 
-// Regression test: on a FUSE mount with 1 MiB transfers, free space was overstated 256 times and the disk filled up.
+// On a FUSE mount with 1 MiB transfers, the transfer size would overstate the free space 256 times.
 test('free blocks are counted in fragments, not in the preferred transfer size', async () => {
   const asked: string[] = [];
   const space = new FileSystemSpace('/data', {

@@ -64,8 +64,7 @@ test('lines are in the file when the call returns, if the file keeps up', async 
   });
 });
 
-// Regression test: the data and the log shared a full disk. The node should have become read-only, but crashed when it
-// logged that.
+// The data and the log may share a full disk. The node must survive logging that it has become read-only.
 test('logging to a full disk does not throw', { skip: needs('/dev/full') }, (context) => {
   const fd = openSync(FULL, 'w');
   const to = lineWriter(fd);
@@ -97,7 +96,7 @@ function drain(fd: number): string {
   }
 }
 
-// Regression test: a hung log shipper blocked the node, including its heartbeats.
+// A hung log shipper must not delay heartbeats.
 test('a stalled log reader does not block the node, and later gets the number of dropped lines', async (context) => {
   const folder = await mkdtemp(join(tmpdir(), 'ledgerline-lines-'));
   context.after(() => rm(folder, { recursive: true, force: true }));

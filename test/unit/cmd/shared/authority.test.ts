@@ -28,7 +28,7 @@ async function certsIn(t: TestContext): Promise<{ readonly certs: Certs; readonl
   return { certs, at };
 }
 
-// Regression test: both CAs had the same name. OpenSSL tried only the first, and rejected certificates of the second.
+// OpenSSL tries only the first of two CAs with the same name, so their names must differ.
 test('certificates of an old and a new CA are both accepted, in either order', async (t) => {
   const { certs, at } = await certsIn(t);
   for (const dir of ['./old', './new']) {

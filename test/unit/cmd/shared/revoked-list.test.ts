@@ -73,7 +73,7 @@ test('only the CA that issued a certificate can revoke it', async (t) => {
   assert.equal(list.has(bob), false);
 });
 
-// Regression test: the running node accepted the change, but no node could start afterwards.
+// A running node must not accept a change with which no node could start.
 test('the list is revalidated when the CAs change', async (t) => {
   const [old, next] = await Promise.all([authorityAt(t), authorityAt(t)]);
   const read = (directory: string, name: string) => readFile(join(directory, name), 'utf8');

@@ -145,8 +145,7 @@ test('a claim is never raised, and a settled claim is not restored', () => {
   strictEqual(raft.status().claim, undefined);
 });
 
-// Regression: the storage contract allowed a reset to drop the claim. Only n1 and the leader had acknowledged 6^2, and
-// the snapshot ended before that entry.
+// Only n1 and the leader have acknowledged 6^2, and the snapshot ends before that entry, so a reset keeps the claim.
 test('an installed snapshot settles a claim only if it reaches the claim, and only once the reset is durable', () => {
   const install = (index: number) => {
     const raft = claiming();

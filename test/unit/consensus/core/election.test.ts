@@ -288,8 +288,7 @@ test('a request with a stale term is answered with the current term, and a reply
   expectReady(receive(raft, { kind: 'append-accepted', ...base, matchIndex: 9 }), {});
 });
 
-// Regression: failover from a killed leader took one to two election timeouts, often plus a pre-vote that a node
-// rejected because of leader stickiness (benchmark `killed leader`).
+// Failover from a killed leader must wait neither for an election timeout nor for a second pre-vote.
 test('losing the connection to the leader ends leader stickiness', () => {
   const follower = () => {
     const raft = restored({ term: 2, log: [1] });
@@ -313,8 +312,7 @@ test('losing the connection to the leader ends leader stickiness', () => {
   expectReady(receive(back, asked), {});
 });
 
-// Regression: randomized timeouts made failover take up to 0.5 s, because two nodes with the same timeout split the
-// vote.
+// With random timeouts, two nodes could campaign at once and split the vote.
 test('followers that lose the leader connection campaign in staggered order, which rotates between Raft groups', () => {
   const electors = ['n1', 'n2', 'n3', 'n4', 'n5'] as NodeId[];
   const ticksOf = (id: NodeId, succession: number) => {
@@ -338,8 +336,7 @@ test('followers that lose the leader connection campaign in staggered order, whi
   );
 });
 
-// Regression: on a busy machine two nodes campaigned within 13 ms. Both won the pre-vote, and the split vote cost 0.4
-// s.
+// If both won the pre-vote, they would split the vote.
 test('of two concurrent pre-candidates, the one with the lower id gets the pre-vote unless its log is behind', () => {
   const answerOf = (id: NodeId, from: NodeId, { lastIndex = 1, laterTicks = 0 } = {}) => {
     const raft = restored({ term: 2, log: [1] }, { id, succession: 1 });

@@ -115,8 +115,7 @@ function rangesOf({ messages }: Ready): { readonly from: number; readonly to: nu
   );
 }
 
-// Regression: with one entry per message and 32 messages in flight, these entries took 20,000 messages and 625 round
-// trips. A follower a million entries behind needed more than ten minutes.
+// With one entry per message and 32 messages in flight, these entries would take 625 round trips.
 test('entries from before a restart are sent in batches, with one message in flight', () => {
   const count = 20_000;
   const { raft, ready } = restartedLeader(count);

@@ -33,9 +33,8 @@ test('a reply to an older round or of an older term grants no read', () => {
   expectReady(receive(raft, { ...answered(N2, 1), term: 2 }), { reads: [{ id: 7, index: 2 }] });
 });
 
-// Regression (simulator): a read was granted without a quorum. n1 sent a heartbeat for round 1 of term 1, which reached
-// n2 when n2 was already in term 2. n2 replied with its own term, as it must, but also with round 1. By then n1 led
-// term 2, which had a round 1 too. A reply to an older term now carries no round.
+// n1's heartbeat for round 1 of term 1 reaches n2 in term 2. By then n1 leads term 2, which has a round 1 too. The
+// reply must carry no round, or a read would be granted without a quorum.
 test('a reply to a heartbeat of an earlier term confirms no round of a later term', () => {
   const behind = restored({ term: 2, log: [1] }, { id: N2 });
   const [late] = receive(behind, { kind: 'heartbeat', from: N1, to: N2, term: 1, commit: 1, round: 1 }).messages;

@@ -126,8 +126,7 @@ function memoryOfCopy(table: IdTable, { isReleased }: { readonly isReleased: boo
   return memory;
 }
 
-// Regression: a copy was sized to its rows, so each copy of a filling table allocated a new buffer. A node held several
-// of them until the next garbage collection.
+// A new buffer for each copy would stay in memory until the next garbage collection.
 test('copies of a filling table reuse one buffer until the table grows', () => {
   const table = new IdTable(1000);
   const memories: ArrayBufferLike[] = [];

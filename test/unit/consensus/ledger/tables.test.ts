@@ -118,7 +118,7 @@ test('an index that is behind the snapshot is rejected until it is loaded', () =
   assert.throws(() => Ledger.restored({ limits: GENEROUS_LIMITS, namedKeysIndexedThrough: 2, tables }), /complete up to the snapshot/);
 });
 
-// Regression: a lookup that started in the old index reported a key as absent that the installed snapshot contains.
+// A lookup in the old index could report a key as absent that the installed snapshot contains.
 test('index lookups that started before an installation are discarded', () => {
   const limits = GENEROUS_LIMITS;
   const ledger = new Ledger({ limits, namedKeysIndexedThrough: 0 });

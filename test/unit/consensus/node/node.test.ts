@@ -193,8 +193,7 @@ test('if a partition cannot be opened, the earlier ones are closed and leave no 
   assert.equal(running(), 0);
 });
 
-// Regression (simulator seed 103133 at e7ca872): a client read while the node was closing, and the read failed an
-// assertion of the closed log.
+// A client can read while the node is closing.
 test('a closed partition rejects requests, and reads of its log return no entries', async () => {
   const key = { kind: 'named', id: new Uint8Array(16).fill(1) } as const;
   const storage = storageOf([entry({ index: 1 })]);

@@ -54,7 +54,7 @@ test('a node whose last entry is damaged does not report its log end until the e
   assert.throws(() => answersOf({ damaged: [[9, 9]], takesPartTo: 9 }).logEnd(), /the end of this log is damaged/);
 });
 
-// Regression (simulator): while another node had a claim, no leader could be elected, because not all nodes responded.
+// While another node has a claim, an election needs a response from every node.
 test('if the last entry is unrecoverable, the reported log ends before it', () => {
   const damaged: [number, number][] = [
     [8, 8],

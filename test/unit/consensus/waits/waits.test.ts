@@ -11,7 +11,7 @@ const outcomeOf = (wait: Promise<unknown>): Promise<unknown> => Promise.race([wa
 const orElse = (cause: string): string => cause;
 const referencedTimers = (): number => process.getActiveResourcesInfo().filter((kind) => kind === 'Timeout').length;
 
-// Regression test: a node on a full disk did not exit on shutdown, because its state store was waiting for space.
+// A node on a full disk must exit on shutdown, although its state store is waiting for space.
 test('work that hangs is abandoned at its timeout, and no sooner', async (t) => {
   t.mock.timers.enable({ apis: ['setTimeout'] });
   const waits = [within(hang, { timeoutMs: 100 }), within(hang, { timeoutMs: 100, orElse }), resolvesWithin(hang(), 100)];

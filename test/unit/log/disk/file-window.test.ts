@@ -22,7 +22,7 @@ test('bytes after the end of the file read as zeros', async () => {
   assert.equal(window.size, 3);
 });
 
-// Regression (simulator seed 114): the frame walk requested the same bytes forever.
+// Otherwise the frame walk would request the same bytes forever.
 test('a file that is truncated after its size was read ends at its new size', async () => {
   const window = new FileWindow(fileOf(Uint8Array.of(1, 2, 3)), 8, 4);
   assert.deepEqual([...(await window.bytes(2, 4))], [3, 0, 0, 0]);

@@ -285,9 +285,8 @@ test('a failed fsync of the state, a header or a directory stops this process, a
   }
 });
 
-// Regression: a process was killed between the write and the fsync of one copy. The next start wrote the other copy
-// while the first was only in the page cache, so a power cut could corrupt both and lose the journal. The log's hard
-// state had the same bug (test/checking/crash-states/regressions.gate.test.ts).
+// A process is killed between the write and the fsync of one copy. If the next start wrote the other copy while the
+// first is only in the page cache, a power cut could corrupt both.
 test('startup never has unsynced writes to both copies of the state', async () => {
   const disk = await filled(2);
   const watched = new WatchedDisk(restart(disk));

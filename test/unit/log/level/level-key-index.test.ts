@@ -66,8 +66,7 @@ describe('the LevelDB key index', () => {
     await whole.close();
   });
 
-  // Regression: one flipped bit in the LevelDB log silently dropped 282 of 1000 keys, each of which could have
-  // committed a second time.
+  // One flipped bit in the LevelDB log can silently drop hundreds of keys, each of which could commit a second time.
   test('detects a missing key, and explains how to recover', async () => {
     const path = `${directory}/lost`;
     const index = await openLevelKeyIndex(path);

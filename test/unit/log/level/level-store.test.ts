@@ -31,8 +31,7 @@ describe('a LevelDB store', () => {
   });
   after(() => rm(directory, { recursive: true }));
 
-  // Regression (power cut on ext4): the node refused to start until an operator deleted a store that had never held
-  // data.
+  // After a power cut, a store that has never held data must open without an operator.
   for (const [what, openStore] of [
     ['state', openLevelStateStore],
     ['key index', openLevelKeyIndex],
@@ -55,8 +54,7 @@ describe('a LevelDB store', () => {
     });
   }
 
-  // Regression: LevelDB memory-maps its tables, so an unreadable page killed the node with SIGBUS on every start,
-  // without a message.
+  // LevelDB memory-maps its tables, so an unreadable page would kill the node with SIGBUS, without a message.
   test('names the directory to remove, instead of mapping a table that is unreadable after a crash', { skip: needs('Linux') }, async () => {
     const path = `${directory}/unreadable`;
     const store = await openLevelStateStore(path);

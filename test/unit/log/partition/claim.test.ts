@@ -50,8 +50,7 @@ describe('an unclear last write', () => {
     ['its end mark', last.end - 4, 3, undefined],
     ['its own header', last.position + 20, 3, { term: 1, index: NOBODY_KNOWS }],
   ] as const) {
-    // Regression (simulator seed 710160, with faults beyond the guarantees): bit rot next to an entry discarded its
-    // only remaining valid copy.
+    // Bit rot next to an entry must not discard what may be its only valid copy.
     test(`with bit rot in ${what} is claimed up to its highest possible index, and the ${kept} valid entries before it are kept`, async () => {
       const disk = await unclear(at);
       const log = await openLog(disk);
@@ -68,7 +67,7 @@ describe('an unclear last write', () => {
     });
   }
 
-  // Regression (end-to-end damage test): leftover bytes next to the kept entries were reported as damage forever.
+  // Leftover bytes next to the kept entries would otherwise be reported as damage forever.
   test('is removed by rewriting its segment once the claim is settled', async () => {
     for (const at of [last.end - 4, last.position + 20, (last.frames[2] ?? 0) + 100]) {
       const disk = await unclear(at);
@@ -327,8 +326,7 @@ test('the term of a damaged last entry is known if the log end is known, because
   assert.deepEqual(again.termRuns.at(-1), { firstIndex: 5, term: 3 });
 });
 
-// Regression: the claim ended at the last write with a readable header, although bytes of another write followed. It
-// could therefore be lower than what was acknowledged.
+// A claim that ends at the last write with a readable header could be lower than what was acknowledged.
 test('damage up to a damaged write is claimed without an upper index if bytes of another write follow', async () => {
   const writes = [first, second];
   for (let number = 0; number < 2; number++) writes.push(entriesAfter(writes.at(-1)?.at(-1), { term: 1, sizes: [20, 30] }));

@@ -52,8 +52,7 @@ describe('compaction', () => {
     assert.deepEqual([log.base.index, disk.calls], [index, calls]);
   });
 
-  // Regression: sealing a truncated segment replaces its object. The earlier files were then not deleted, and the log
-  // reported that it started with them.
+  // Sealing a truncated segment replaces its object, which must not keep the earlier files from being deleted.
   test('removes the segments before one that is being sealed', async () => {
     for (let turns = 0; turns < 60; turns++) {
       const disk = new MemoryDisk();

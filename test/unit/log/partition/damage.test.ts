@@ -176,8 +176,7 @@ describe('bit rot in a sealed segment', () => {
     assertSameEntries((await readAll(await reopen(disk))).slice(0, entries.length), entries);
   });
 
-  // Regression (simulator seed 802197): an entry that was corrupted in the meantime was silently omitted from the
-  // rewritten segment.
+  // An entry that is corrupted in the meantime must not be silently omitted from the rewritten segment.
   test('is detected if it appears during the repair of other damage in the segment', async () => {
     const { disk, entries, names } = await sealed();
     const from = firstIndexOf(names[1]);
@@ -211,8 +210,7 @@ describe('bit rot in a sealed segment', () => {
     await isRepairedFrom(disk, log, entries);
   });
 
-  // Regression (simulator seed 700273): a node treated the damaged entry after its last applied one as committed, and
-  // halted when the leader had a different entry there.
+  // The damaged entry after the last applied one may be uncommitted, and the leader may have a different entry there.
   test('does not prevent the lookup of an offset in an earlier entry', async () => {
     const { disk, entries, names } = await sealed();
     const from = firstIndexOf(names[1]);
@@ -241,8 +239,7 @@ describe('bit rot in a sealed segment', () => {
     await isRepairedFrom(disk, again, entries);
   });
 
-  // Regression (simulator seeds 2307 and 1206905): the peers have compacted the start of the range, which a local
-  // snapshot covers, so no peer could repair the range as a whole.
+  // The peers have compacted the start of the range, which a local snapshot covers, so none can repair it as a whole.
   test('around the entry of a snapshot is split into two independently repaired ranges, until the next start', async () => {
     const { disk, entries, names } = await sealed();
     damage(disk, `${PARTITION}/${names[1]}`, (bytes) => bytes.slice(0, 4096));

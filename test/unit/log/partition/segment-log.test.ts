@@ -62,8 +62,7 @@ describe('an append', () => {
     assert.equal(disk.calls - before, 2);
   });
 
-  // Regression (simulator seed 800110): the file was exactly as long as its writes, so the next start treated it as
-  // truncated.
+  // The next start would treat a file that is exactly as long as its writes as truncated.
   test('that ends exactly at the end of the preallocated zeros preallocates another step, so a kill leaves nothing unclear', async () => {
     const disk = new MemoryDisk();
     const open = async () => {
@@ -143,8 +142,7 @@ describe('an append', () => {
     assertSameEntries(await readAll(again), [...small, ...large, ...after]);
   });
 
-  // Regression (crash states with small limits): a kill while zeros were being written left a file that the next start
-  // treated as truncated by an unknown amount.
+  // A kill while zeros extend the file would leave it looking truncated by an unknown amount.
   test('of any size never extends the file, which is extended beforehand', async () => {
     const disk = new MemoryDisk();
     const { watched, writes } = watchWrites(disk);
@@ -312,8 +310,7 @@ test('an offset is found in the batch that holds it, across no-ops, and nowhere 
   await assert.rejects(log.indexOfOffset(0), { name: 'AssertionError' });
 });
 
-// Regression: another program filled the disk completely, and the node exited. With two such nodes, the cluster stayed
-// down after space was freed.
+// Another program can fill the disk completely. The node must keep running, and continue once space is freed.
 describe('if an append runs out of space', () => {
   const first = entriesAfter(undefined, { term: 1, sizes: [10] });
   const long = entriesAfter(first[0], { term: 1, sizes: [9000] });

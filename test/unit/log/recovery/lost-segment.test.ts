@@ -129,7 +129,6 @@ describe('a lost segment', () => {
     await isRepairedFrom(disk, log, entries);
   });
 
-  // Regression (simulator seed 1805735): the log was rejected.
   test('with a damaged seal, and therefore an unknown start, becomes part of the preceding damage', async () => {
     const { disk, entries, names } = await sealed();
     const log = await openLog(disk);

@@ -90,7 +90,7 @@ describe('a repair', () => {
     await isRepairedFrom(disk, again, entries);
   });
 
-  // Regression: the entry was written twice, which crashed the process.
+  // The entry must not be written twice.
   test('keeps the existing entry if it has become readable again', async () => {
     const { disk, entries, names } = await sealed();
     const from = firstIndexOf(names[1]);
@@ -116,8 +116,8 @@ describe('a repair', () => {
     await isRepairedFrom(disk, log, entries);
   });
 
-  // Regression (simulator seed 1204940): the segment that replaced a truncated suffix was lost, and the superseded
-  // entries, which the previous segment still held, reappeared.
+  // The segment that replaced a truncated suffix is lost. The superseded entries, which the previous segment still
+  // holds, must not reappear.
   for (const lostSeals of ['only its own', 'that of the segment before it, too']) {
     test(`of a lost segment revives no superseded entry (lost seals: ${lostSeals})`, async () => {
       const { disk, entries, names } = await sealed();
@@ -164,7 +164,7 @@ describe('a repair', () => {
   });
 });
 
-// Regression: a full disk crashed the process during a repair, and again after every restart.
+// A full disk must not crash the process, which would crash again after every restart.
 describe('a repair without space', () => {
   const appends = [entriesAfter(undefined, { term: 1, sizes: [100, 900, 3000] })];
   for (const sizes of [

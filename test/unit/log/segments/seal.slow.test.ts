@@ -337,8 +337,7 @@ describe('the bytes of a seal', () => {
   });
 });
 
-// Regression: on a full disk a failed seal write made the log reject everything. The node exited, and so did every
-// restart. A seal is only an optimization.
+// A seal is only an optimization.
 test('the log continues without seals if they do not fit on the disk, and a later start creates them', async () => {
   const { disk, entries, log } = await sealed();
   await log.close();

@@ -210,10 +210,8 @@ test('the generated decoder reads the hand-encoded part of a frame', () => {
   );
 });
 
-/**
- * A field that a later version adds is nested inside its message. Regression: the bytes of such a field were parsed as
- * fields of the enclosing message, so a follower acknowledged entries that it did not have.
- */
+// A field that a later version adds is nested inside its message. If its bytes were parsed as fields of the enclosing
+// message, a follower could acknowledge entries that it does not have.
 test('unknown fields in an append or an acknowledgement are skipped, whatever their bytes', () => {
   const head = { partition: 1, from: FROM, to: TO, term: 9 };
   // Parsed as fields of a message, these bytes are an 81-byte acknowledgement that repeats the value 128.

@@ -59,8 +59,7 @@ async function nodeAt(t: TestContext, port: number, files: TlsOptions): Promise<
   return server;
 }
 
-// Regression: a certificate is checked when its connection opens. The connection stayed open, so the client was
-// rejected until it was restarted, with an error that no node responds.
+// A certificate is checked when its connection opens, so a rejected client must not keep that connection.
 test('a running client that is rejected learns the reason, and is accepted once its files are corrected', async (t) => {
   useSteadyTime(t);
   const [port = 0] = await freePorts(1);

@@ -80,7 +80,7 @@ test('a table is aligned and has no trailing blanks', () => {
   for (const line of lines) assert.equal(line, line.trimEnd());
 });
 
-// Regression test: a carriage return in a transaction's data hid its offset, time and type.
+// A carriage return in a transaction's data would hide its offset, time and type.
 test('text output has no control characters and one line per record, and JSON keeps its value', () => {
   const data = 'a\r\u001b[2Kb\nc\u202ed';
   const use = (render: Renderer): void => {

@@ -39,7 +39,7 @@ test('an unanswered probe discards an idle connection', async () => {
   assert.equal(connection.isClosed, true);
 });
 
-// NATS drops a request that arrives during an election. Its timeout used to fail the batches of the new leader.
+// NATS drops a request that arrives during an election. Its timeout must not fail the batches of the new leader.
 test('an unanswered probe leaves the connection to a batch in flight', async () => {
   const { connection, probe, send } = await probing();
   const sending = send();

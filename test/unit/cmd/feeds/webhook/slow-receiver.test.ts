@@ -1,4 +1,4 @@
-// A receiver that always needs longer than the first timeout. It used to get the same event for ever.
+// Delivery advances although the receiver always needs longer than the first timeout.
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { createServer, type ServerResponse } from 'node:http';

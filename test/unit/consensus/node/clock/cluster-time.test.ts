@@ -67,8 +67,7 @@ test('a clock step on the leader does not affect its timestamps', async () => {
   await cluster.close();
 });
 
-// Regression (simulator): a clock step discarded the readings of the peers, so the node trusted its earlier, wrong
-// clock for a while.
+// The readings of the peers must survive a clock step, or the node would trust its earlier, wrong clock.
 test('a leader whose wrong clock is corrected stamps no entry with the wrong time, and reports no other node', async () => {
   const cluster = await withClocks(DAY, 0, 0);
   const wrong = cluster.host(1);
@@ -148,7 +147,7 @@ test('a leader with a wrong clock reports it, and transfers leadership to a node
   await cluster.close();
 });
 
-// Regression: peers that had not seen the larger skew kept transferring leadership back to this node.
+// Peers that have not seen the larger skew would transfer leadership back to this node.
 test('a leader whose skew is small again keeps leading, although its warning has not cleared', async () => {
   const cluster = await withClocks(1_500, 0, 0);
   const [host] = cluster.hosts;

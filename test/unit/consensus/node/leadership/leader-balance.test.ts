@@ -72,8 +72,7 @@ test('a node that cannot take over is skipped, and nothing moves while a partiti
   assert.deepEqual(await handOvers(['n1', 'n1', undefined]), []);
 });
 
-// Regression: every check chose the same partition for a follower whose log of it was damaged. Clients waited each
-// time, and no other partition was tried.
+// A transfer to a follower whose log is damaged fails every time, and clients wait for each attempt.
 test('a failed transfer is not retried for minutes, and other partitions are transferred meanwhile', async () => {
   assert.deepEqual(await handOvers(['n1', 'n1', 'n1', 'n1'], { unwilling: ['1 n2'] }), ['1 to n2', '2 to n2', '1 to n3']);
 });

@@ -82,7 +82,7 @@ test('a node that closes during a transfer reports an unknown outcome', async ()
   await cluster.close();
 });
 
-// Regression: a stopping node waited forever to learn its successor.
+// A stopping node waits only a bounded time to learn its successor.
 for (const [what, comesBack] of [
   ['is elected again', true],
   ['is in touch with nobody', false],

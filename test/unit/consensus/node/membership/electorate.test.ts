@@ -68,8 +68,7 @@ test('other known nodes are queried but need not respond, and a named node is qu
   assert.equal(named.isComplete, false, 'n6 names n7, who is away');
 });
 
-// Regression (simulator seed 1200284): a learner with an empty log named the voters of the genesis. One of them had
-// lost its disk and been replaced, so the node waited forever for its response.
+// A learner with an empty log names the voters of the genesis, one of which may have been replaced and never responds.
 test('the electors of a log that ends before a known committed membership are ignored', async () => {
   const names = { n2: three, n3: three, n4: ['n1', 'n2', 'n5'] };
   const settled = (end: number) => round({ peers: ['n4'], electors: three, names, ends: { n4: end }, committedMembershipIndex: 5 });
@@ -117,9 +116,7 @@ test('the peers are the member list plus the nodes that others named during disc
   assert.deepEqual(peers.all(), ['n6']);
 });
 
-// Regression (simulator seeds 27, 41 and 2013, with membership changes): a node with unrecoverable damage waited for
-// members that had been removed and stopped since its log recorded them. It never participated again, and partitions
-// that needed it had no leader.
+// A node with unrecoverable damage must not wait for members that were removed after its log recorded them.
 test('a silent node that no responder names counts as removed, but not if no node responds', async () => {
   const names: Record<string, readonly string[]> = {};
   const logEnd: PeerRequests['logEnd'] = async (node) => {
@@ -164,8 +161,8 @@ test('the most advanced log counts only if every elector responded in both round
   assert.deepEqual(furthestOf(alone, alone), { last: { index: 0, term: 0 }, peer: undefined });
 });
 
-// Regression (simulator seed 5881095): the only responder had left before n3 became a voter. The node presumed n3
-// removed, concluded that no peer had its lost data, and exited.
+// The only responder left before n3 became a voter. Presuming n3 removed would make the node conclude that no peer has
+// its lost data, and exit.
 test('a silent voter counts as removed only if a responder has reached the membership that names it', async () => {
   const last = { index: 9, term: 1 };
   const logEnd: PeerRequests['logEnd'] = async (node) =>

@@ -11,8 +11,7 @@ import { partitionContext } from '../../../../support/partition-context.ts';
 
 const id = (name: string) => name as NodeId;
 
-// Regression (simulator seed 1700957): a voter lost its memberships, including the one that added the newest voter, and
-// no other node was up to name that voter.
+// The voter has lost its memberships, and no other node is up to name the newest voter.
 test('a node that lost the entry that added a voter queries that voter once it gets a message from it', async () => {
   const cluster = await TestCluster.started(3);
   await cluster.commitMany(4);

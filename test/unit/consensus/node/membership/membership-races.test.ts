@@ -28,9 +28,8 @@ function stallWhenJoint({ log }: Host): () => void {
   };
 }
 
-// Regression: the followers had committed the joint configuration, but the leader's disk was slow, so it had neither
-// applied nor left it. Nothing blocked another change, whose second joint configuration failed an assertion and crashed
-// the leader.
+// The followers have committed the joint configuration, but the leader's slow disk has kept it from applying it. A
+// second joint configuration must not follow.
 test('a change waits while a joint configuration is committed but not yet left', async () => {
   const cluster = await TestCluster.started(3);
   cluster.prepare('n4');
@@ -55,9 +54,8 @@ test('a change waits while a joint configuration is committed but not yet left',
   await cluster.close();
 });
 
-// Regression: a sole voter is a majority of the outgoing half of its joint configuration. It lost the end of its log,
-// including that configuration, had no elector to query, and kept leading alone without entries that it had
-// acknowledged.
+// A sole voter is a majority of the outgoing half of its joint configuration. If it loses that configuration with the
+// end of its log, it must not lead alone without the entries that it has acknowledged.
 test('a former sole voter keeps its claim until its learners respond, because a lost entry may have promoted one', async () => {
   const cluster = await TestCluster.started(1);
   const host = cluster.host(1);
@@ -124,10 +122,8 @@ async function votersAre(cluster: TestCluster, partition: number, voters: readon
   );
 }
 
-// Regression: the new node had all of partition 1 and nothing of partition 2, for which it knew only the members of the
-// genesis. It rejected the leader of partition 2, which was being replaced, as removed. It therefore never received
-// that partition, and the change never completed. Two new nodes together could stop that leader, and so cost partition
-// 2 its majority.
+// The new node has all of partition 1, but knows only the members of the genesis for partition 2. It must accept that
+// partition's leader, which is being replaced, or it never receives the partition and the change never completes.
 test('a node does not reject a peer as removed while a partition that it is behind on may still need that peer', async () => {
   const cluster = await TestCluster.started(3, {}, { partitions: 2 });
   cluster.delivers = (from, to) => ['member', 'stranger'].includes(verdictOn(from, to) ?? '');
@@ -155,8 +151,8 @@ test('a node does not reject a peer as removed while a partition that it is behi
   await cluster.close();
 });
 
-// Regression: the node's partition 1 missed its own removal and stayed behind. Partition 2, which the node led,
-// therefore saw an outdated intended set, and the node kept leading and voting forever.
+// The node's partition 1 has missed its own removal, so partition 2, which the node leads, sees an outdated intended
+// set.
 test('a leader whose partition 1 is behind transfers its other partitions, so that they converge', async () => {
   const cluster = await TestCluster.started(3, {}, { partitions: 2 });
   const leader = async () => {
@@ -181,9 +177,8 @@ test('a leader whose partition 1 is behind transfers its other partitions, so th
   await cluster.close();
 });
 
-// Regression: the intended set was chosen while its voters were up, and one then became unreachable for partition 2.
-// The joint configuration needed both remaining voters, so nothing committed, although two of the three current voters
-// were up.
+// A voter of the intended set becomes unreachable for partition 2 after the set is chosen. A joint configuration would
+// commit nothing, although two of the three current voters are up.
 test('no joint configuration is appended unless a majority of the incoming voters is up', async () => {
   const cluster = await TestCluster.started(3, {}, { partitions: 2 });
   await cluster.time.until(() => cluster.hosts.some((host) => host.node?.partition(2)?.status().role === 'leader'));

@@ -281,8 +281,7 @@ test('every partition converges on the intended set of partition 1, whichever no
   await cluster.close();
 });
 
-// Regression (simulator seed 78): partition 1 quickly removed all nodes that led or formed the other partitions, so
-// none of them ever learned the intended set.
+// The other partitions learn the intended set only from a node that also has partition 1.
 test('partition 1 keeps a node until no other partition needs it to learn the intended set', async () => {
   const cluster = await TestCluster.started(3, {}, { partitions: 2 });
   const n4 = await added(cluster, 'n4');

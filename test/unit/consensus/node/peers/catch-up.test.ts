@@ -4,7 +4,6 @@ import { test } from 'node:test';
 import { CATCH_UP_BYTES_MAX, ENTRY_OVERHEAD_BYTES } from '../../../../../consensus/vocabulary/limits.ts';
 import { TestCluster } from '../../../../support/node-cluster.ts';
 
-// Regression: the entries were sent one per message.
 test('after a restart of the others a follower gets hundreds of entries in a few appends', async () => {
   const cluster = await TestCluster.started(3);
   const behind = await cluster.follower();

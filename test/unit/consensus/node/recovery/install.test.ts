@@ -140,8 +140,7 @@ test('chunks that were already received are not requested again', async () => {
   await cluster.close();
 });
 
-// Regression: the leader's file had undetected bit rot. The node fetched it repeatedly until the leader took another
-// snapshot.
+// The leader's file has undetected bit rot, so fetching it again cannot succeed.
 test('a snapshot that arrives damaged from the leader is fetched from another node with an identical copy', async () => {
   const { cluster, behind } = await lagging();
   const leader = await cluster.leading();
@@ -187,9 +186,8 @@ test('while a snapshot is restored nothing is looked up in half-loaded tables', 
   await cluster.close();
 });
 
-// Regression: the core learns of a snapshot when its point is applied, unless another snapshot is being processed. The
-// compactor used the snapshots on disk instead, and the core failed the assertion "a snapshot covers what is
-// compacted".
+// The core learns of a snapshot when its point is applied, unless another snapshot is being processed. The compactor
+// must not go by the snapshots on disk, because the core asserts that a snapshot covers what is compacted.
 test('fetched snapshots that the log caught up with are reported to the core before the log is compacted up to them', async () => {
   const cluster = await TestCluster.withCommitted(4);
   const behind = await cluster.follower();
@@ -212,8 +210,7 @@ test('fetched snapshots that the log caught up with are reported to the core bef
   await cluster.close();
 });
 
-// Regression (simulator seed 1500396): after one lost response from the leader, the node asked every other node in
-// sequence. Most were down, and each cost a request timeout.
+// Each node that is down costs a request timeout, whereas the leader may have lost only one response.
 test('after a failure the leader is retried before each of the other nodes, which may be down', async () => {
   const { cluster, behind } = await lagging(5);
   const leader = await cluster.leading();

@@ -180,8 +180,7 @@ async function withOlderCompleteSnapshot(site: ArchivingCluster): Promise<{ read
   return { host, index };
 }
 
-// Regression (simulator seed 3892136): the usable log began at the thin snapshot, because that was the newest to cover
-// the corruption. The node kept finding its own complete snapshot, and kept failing to start.
+// The thin snapshot is the newest to cover the corruption, but the usable log must begin at the complete one.
 test('a node without its key index skips corruption with a complete snapshot that is older than its thin ones', async (t) => {
   const site = await started(t, 3);
   const { host, index } = await withOlderCompleteSnapshot(site);
@@ -284,7 +283,7 @@ test('it keeps its thin snapshots if the log before them has corruption that it 
   assert.deepEqual(host.snapshots.thin.list(), thin);
 });
 
-// Regression (simulator seed 3894122): both peers were replaying their logs, and had not reached this one yet.
+// Both peers are replaying their logs, and have not reached this one yet.
 testInBothFormats('it does not give up while its peers have only snapshots that precede its log', async (t, format) => {
   const site = await started(t, 3, format);
   const { cluster } = site;

@@ -47,8 +47,7 @@ async function corruptAndRejoin(cluster: TestCluster, damaged: Host, from: numbe
   await cluster.caughtUp();
 }
 
-// Regression (simulator seed 1240): the leader's appends follow an index at which this node has a damaged entry of
-// another term. The node dropped them, waiting for a repair that could never happen.
+// No repair of that entry is possible, so the node must not drop the appends and wait for one.
 test('an append after a damaged entry of another term is rejected, and the leader’s entries replace it', async () => {
   const { cluster, damaged, others, term, from } = await stoppedCluster();
   for (const { log } of others) await appendNoOps(log, { term: term + 1, count: 1 });
@@ -88,8 +87,7 @@ test('if damage starts at an entry of the leader and the rest is unrecoverable, 
   await cluster.close();
 });
 
-// Regression (simulator seed 600060): the others had claims on entries that this node held after the damage, but it
-// kept using the shortened log until its next start.
+// The others have claims on entries that this node holds after the damage.
 test('a partition that started with a shortened log restarts with the full log once the damage is repaired', async () => {
   const { cluster, damaged, others, term, from } = await stoppedCluster();
   const [helper] = others;
@@ -156,7 +154,6 @@ async function shortened(options: {
   return { ...scene, helper, given, answers };
 }
 
-// Regression: a repair that completed while the partition was restarting went unnoticed.
 test('a repair that completes during a partition restart takes effect', async () => {
   const { cluster, damaged, from, given } = await shortened({ count: 3, helps: 2, claims: 2, corrupted: [0, 1] });
   const { keyIndex } = damaged.ports;
@@ -179,7 +176,7 @@ test('a repair that completes during a partition restart takes effect', async ()
   await cluster.close();
 });
 
-// Regression: entry from + 1 is committed, n2 has lost it, and only n1 has it.
+// Entry from + 1 is committed, n2 has lost it, and only n1 has it.
 test('if only the first of two damaged ranges is repaired, the entries between them count, and no claim is lowered below them', async () => {
   const { cluster, damaged, from, given, answers } = await shortened({ count: 3, helps: 1, claims: 1, corrupted: [0] });
   const { digest } = damaged.log.at(from + 1);
@@ -196,8 +193,7 @@ test('if only the first of two damaged ranges is repaired, the entries between t
   await cluster.close();
 });
 
-// Regression (simulator seed 1102583): the log was reset to the leader's snapshot, which dropped the valid entries
-// after the damage and left one copy fewer of them.
+// A reset to the leader's snapshot would drop the valid entries after the damage, and leave one copy fewer of them.
 for (const covers of ['all', 'the beginning']) {
   test(`a leader’s snapshot that covers ${covers} of the damage keeps the entries after it`, async () => {
     const cluster = await TestCluster.started(3, { retention: { keep: 'snapshot' } });
@@ -233,8 +229,8 @@ for (const covers of ['all', 'the beginning']) {
   });
 }
 
-// Regression (simulator seed 1205093): a previously unknown leader sent the locally damaged entries as far as its own
-// log was valid. That truncated the entries after them, which were the last copy of committed entries.
+// A previously unknown leader sends the locally damaged entries as far as its own log is valid. The entries after them
+// may be the last copy of committed entries.
 test('entries after damage are not truncated until the leader was asked for the damaged entries', async () => {
   const { cluster, damaged, others, term, from } = await stoppedCluster();
   for (const { log } of cluster.hosts) await appendNoOps(log, { term: term + 1, count: 3 });

@@ -1,4 +1,4 @@
-// Requests that need an old entry of which no node has an intact copy. They used to report OVERLOADED for ever.
+// Requests that need an old entry of which no node has an intact copy fail for good, and not with OVERLOADED.
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import type { Ledgerline } from '@ledgerline/client';

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { TestCluster } from '../../../../support/node-cluster.ts';
 
-// Regression: in an idle cluster, a tail that hit damage stalled until the next commit.
+// In an idle cluster, no commit would wake a tail that has hit damage.
 test('a log reader is notified when the entries that it needs are repaired, even if nothing new is applied', async () => {
   const cluster = await TestCluster.started(3);
   await cluster.commitMany(6);
@@ -31,8 +31,7 @@ test('a log reader is notified when the entries that it needs are repaired, even
   await cluster.close();
 });
 
-// Regression (simulator seed 1301531): no node trusted the valid-looking entries inside its own damaged range, and no
-// node had them elsewhere, although one good copy of each entry existed.
+// One good copy of each entry exists, but only inside a damaged range.
 test('valid-looking entries inside the damaged ranges of the nodes repair all of them, as far as the digests prove them', async () => {
   const cluster = await TestCluster.withCommitted(14);
   for (const host of cluster.hosts) await cluster.stop(host);

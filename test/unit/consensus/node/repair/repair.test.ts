@@ -68,7 +68,6 @@ test('a range is assembled from several peers that each have a part of it', asyn
   await cluster.close();
 });
 
-// Regression (simulator seed 83): each peer was asked only once, and the range was declared lost.
 test('a peer that lacks the start of a range is asked again for the rest', async () => {
   const cluster = await TestCluster.withCommitted(14);
   const host = cluster.host(1);
@@ -186,8 +185,7 @@ test('a node with damage below its newest snapshot follows, held back, until it 
 });
 
 for (const place of ['in the midst', 'at the end'] as const) {
-  // Regression: a node whose last entry was damaged could not start. It waited forever for entries that all peers had
-  // compacted.
+  // A node whose last entry is damaged must not wait for entries that all peers have compacted.
   test(`damage ${place} of the log that the others have compacted is repaired by the leader’s snapshot`, async () => {
     const cluster = await TestCluster.withCommitted(8, { retention: { keep: 'snapshot' } });
     const host = await cluster.follower();
@@ -228,8 +226,8 @@ async function divergedEnd(): Promise<{ cluster: TestCluster; host: Host; from: 
   return { cluster, host, from };
 }
 
-// Regression: no peer has these entries or ever will. The node either could not start, or claimed the leader's entries
-// at those indexes.
+// No peer has these entries or ever will. The node must start, and must not claim the leader's entries at those
+// indexes.
 test('damaged entries that were never committed are replaced by the leader’s entries', async () => {
   const { cluster, host, from } = await divergedEnd();
   host.log.corrupt(from, host.log.lastIndex, { noticed: true });
@@ -292,8 +290,7 @@ test('damage that the others have compacted is covered by one of their snapshots
   await cluster.close();
 });
 
-// Regression: the terms of damaged entries are guesses. The core kept the guesses from startup even after the entries
-// were repaired, so as leader it never replicated them.
+// The terms of damaged entries are guesses, which the core must replace once the entries are repaired.
 test('a node that started above damage and was repaired later can replicate the repaired range as leader', async () => {
   const cluster = await TestCluster.started(3);
   await cluster.commitMany(4);
@@ -362,7 +359,6 @@ test('a node with a full disk defers a repair until space is free', async () => 
   await cluster.close();
 });
 
-// Regression: the process crashed, and did so again after every restart.
 test('a repair that runs out of space is retried later, and the node keeps running', async () => {
   const cluster = await TestCluster.started(3);
   await cluster.commitMany(8);
@@ -408,8 +404,7 @@ async function lostAfterOlder(): Promise<{ cluster: TestCluster; host: Host; new
   return { cluster, host, newest };
 }
 
-// Regression: segments were dropped only up to the older snapshot, so the damage remained and the node was held back
-// until the next snapshot.
+// Dropping segments only up to the older snapshot would hold the node back until the next one.
 test('unrecoverable damage that the newest snapshot covers is compacted immediately, if retention allows', async () => {
   const { cluster, host, newest } = await lostAfterOlder();
   await cluster.start(host);

@@ -51,8 +51,8 @@ function repairerOf(changes: Partial<PartitionContext>): Repairer {
   return new Repairer(context, sourcesOf(context), { handleUnrepairable: () => undefined, handleAttempt: () => undefined });
 }
 
-// Regression (simulator seed 1802082): a segment was lost with its seal, and so were its terms. The repair of the whole
-// range then waited for its last entries, which no node had.
+// A segment is lost with its seal, and so are its terms. A repair of the whole range would wait for its last entries,
+// which no node has.
 test('damage is split at each local snapshot within it, even if the term of the snapshot’s entry is no longer known', () => {
   const split: number[] = [];
   const storage: Partial<PartitionStorage> = {
@@ -68,8 +68,7 @@ test('damage is split at each local snapshot within it, even if the term of the 
   assert.deepEqual(split, [7, 4]);
 });
 
-// Regression (simulator): the first attempt counted as in progress forever, so no further repair ran, and its waiters
-// spun.
+// An attempt that finds no damage must not count as in progress.
 test('a repairer that first ran without damage still repairs later damage', async () => {
   let damage: readonly DamagedRange[] = [];
   const storage: Partial<PartitionStorage> = {
@@ -146,7 +145,7 @@ test('an attempt does not wait for the peers that are found to be removed while 
   assert.deepEqual([repairer.attempts, new Set(asked)], [1, new Set(['n2', 'n5'])]);
 });
 
-// Regression: the local log had this name among the sources, so the peer was never asked.
+// No node id may collide with the name of the local log among the sources.
 test('a peer whose id is `own` is asked like any other', async () => {
   const asked: NodeId[] = [];
   const peerRequests: Partial<PeerRequests> = {
@@ -326,8 +325,7 @@ test('a range is not repaired if no peer has its middle', async () => {
   assert.equal(isUnrepairable, true);
 });
 
-// Regression: a wrong response was detected only at the end, after parts from several peers had been combined, and
-// every retry combined the same parts.
+// A wrong response is detected only after the parts of several peers are combined, so a retry must combine others.
 test('a peer with different entries at those indexes does not block a repair from the other peers', async () => {
   const wrong = 9;
   for (const peers of [
@@ -363,7 +361,7 @@ test('damage is unrecoverable once every peer has been asked first and has respo
   assert.equal((await attempt([having(3, 8, 9), away])).isUnrepairable, false);
 });
 
-// Regression (simulator seed 1000165): for each of four ranges, a node asked a paused peer first and waited for it.
+// Otherwise the node would wait for a paused peer once for each range.
 test('a peer that did not respond last time is asked last', async () => {
   let waits = 0;
   let asked = 0;

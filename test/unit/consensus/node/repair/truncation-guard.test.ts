@@ -74,7 +74,7 @@ test('a leader may truncate entries after damage once it was asked often enough'
   assert.deepEqual(await tried(enough - 1, false), { mayTruncate: false, asked: enough - 1 });
 });
 
-// Regression: the attempts of a node with a full disk counted, so the leader truncated as soon as space was free.
+// Otherwise the leader would truncate as soon as space is free.
 test('attempts with a full disk send no request and do not count', async () => {
   assert.deepEqual(await tried(20, true), { mayTruncate: false, asked: 0 });
 });

@@ -79,8 +79,8 @@ function loseEnd(host: Host, entries: number): void {
   log.claim = claim;
 }
 
-// Regression: the last write was acknowledged and applied to the state before one of its bits flipped. The node then
-// refused to start, although the others had all the entries.
+// The last write is acknowledged and applied to the state before one of its bits flips. The others have all the
+// entries.
 test('a node starts with an unclear end whose entries it had applied, as long as it has the claim', async () => {
   const cluster = await TestCluster.withCommitted(12);
   await cluster.time.pass(200);
@@ -128,8 +128,7 @@ for (const known of ['state', 'key index'] as const) {
   });
 }
 
-// Regression: a claim is lowered once all peers report their log ends. A peer that found its end damaged while
-// participating did not report it until its next start.
+// A claim is lowered once all peers report their log ends, so a peer must report a damaged end without a restart.
 test('a claim is also lowered if a participating peer finds unrecoverable damage at the end of its log', async () => {
   const cluster = await TestCluster.withCommitted(6);
   const host = await cluster.leading();

@@ -57,7 +57,7 @@ test('retention by age drops segments whose last entry is older than the limit',
   assert.equal(through({ keep: 'age', ms: 0 }), 20);
 });
 
-// Regression: an unreadable log was retained for the older snapshot, which held the node back until the next snapshot.
+// Retaining an unreadable log for the older snapshot would hold the node back until the next snapshot.
 test('the log is dropped up to the newest snapshot if the entries between the two snapshots are unrecoverable', () => {
   const lost = (from: number, to: number) => [{ from, to } as DamagedRange];
   assert.equal(through({ keep: 'snapshot' }, snapshotsAt(33, 5), lost(6, 8)), 33);

@@ -165,7 +165,6 @@ async function withoutSnapshots(): Promise<{ cluster: TestCluster; host: Host; o
   return { cluster, host, others: cluster.hosts.filter((other) => other !== host) };
 }
 
-// Regression: the node could never start, although the others had the same snapshot.
 test('a log that starts after a lost snapshot continues from another node’s copy', async () => {
   const { cluster, host, others } = await withoutSnapshots();
   const { lastIndex } = host.log;
@@ -291,7 +290,7 @@ test('retention by snapshot drops what the older snapshot covers, and readers be
   await cluster.close();
 });
 
-// Regression: a tail read nothing while the log was being compacted, and waited forever because no entry followed.
+// A tail reads nothing while the log is being compacted, and no entry may follow to wake it.
 test('readers are notified when the start of the log advances, even if nothing new is applied', async () => {
   const cluster = await TestCluster.started(1, { retention: { keep: 'snapshot' } });
   const host = cluster.host(1);
@@ -430,8 +429,7 @@ test('the leader proposes no automatic snapshot while writing one, and proposes 
   await cluster.close();
 });
 
-// Regression: the node requested a snapshot, and then its log reached that point. The requested snapshot arrived while
-// the node was taking its own, which crashed it.
+// The node requests a snapshot, and then its log reaches that point.
 test('a snapshot that arrives from a peer replaces the one that the node is about to take', async () => {
   const cluster = await TestCluster.started(3);
   await cluster.commitMany(4);

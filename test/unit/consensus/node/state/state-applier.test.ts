@@ -78,8 +78,8 @@ test('a node whose state was ahead of the snapshot that repairs its log converge
   await cluster.close();
 });
 
-// Regression: the next entries to apply were found damaged only then, and the others had compacted them. The node
-// stalled until it was restarted.
+// The next entries to apply turn out to be damaged, and the others have compacted them. The node must continue without
+// a restart.
 for (const isWiped of [false, true]) {
   test(`damage that the applier hits and the others have compacted is skipped with their snapshot${isWiped ? ', without a state from before' : ''}`, async () => {
     const cluster = await TestCluster.started(3, { retention: { keep: 'snapshot' } });
