@@ -53,7 +53,9 @@ function open({ bundle }: { readonly bundle: string }, context: Context, machine
   const note = (line: string) => context.streams.out(`${line}\n`);
   const earlyRefusal: Machine['earlyRefusal'] = async (cluster) =>
     (await import('../common/early-refusal.ts')).earlyRefusal(cluster, { signal: context.signal, note });
-  return Installation.open(pathOf(bundle), machine ?? { ...thisMachine(context, note), earlyRefusal });
+  const filterRefusal: Machine['filterRefusal'] = async (feed) =>
+    (await import('../delivery/filter-refusal.ts')).filterRefusal(feed, { signal: context.signal, note });
+  return Installation.open(pathOf(bundle), machine ?? { ...thisMachine(context, note), earlyRefusal, filterRefusal });
 }
 
 /** The scripts print text, whatever the operator's variables select. */

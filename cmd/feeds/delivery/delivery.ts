@@ -31,7 +31,7 @@ import { rewindPrelude, type SendNotice } from './rewind-notices.ts';
 
 /** Turns off the warning about a slow handler, which may be waiting for `Retry-After`. It is the longest timer. */
 const SLOW_MS = 2 ** 31 - 1;
-const FILTER_HINT = 'correct the filters: only --account-prefix matches a prefix, and none takes `*`';
+export const FILTER_HINT = 'correct the filters: only --account-prefix matches a prefix, and none takes `*`';
 const EVENT_TYPE = /^transaction\.(?:committed|declined)$/;
 
 export type DeliveryOptions = Omit<ConsumeOptions, 'store' | 'handle' | 'from'> & { readonly from: DeliveryStart };
@@ -125,7 +125,11 @@ export async function prepare(delivery: Delivery, options: DeliveryOptions, log:
 }
 
 /** Rejects with INVALID if a type is that of an event, unless a transaction has it too. */
-async function checkTypes({ ledger, signal }: DeliveryClient, partition: number, types: readonly string[] = []): Promise<void> {
+export async function checkTypes(
+  { ledger, signal }: Pick<DeliveryClient, 'ledger' | 'signal'>,
+  partition: number,
+  types: readonly string[] = [],
+): Promise<void> {
   const advice = 'Omit it: commits are always sent, and --declined adds declines';
   const doubtful = types
     .filter((type) => EVENT_TYPE.test(type))

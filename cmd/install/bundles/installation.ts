@@ -11,6 +11,7 @@ import { VERSION } from '../../../rpc/version.ts';
 import { checkRuntime } from '../../feeds/publish/broker-target.ts';
 import { CommandError } from '../../shared/exit.ts';
 import type { Problem } from '../../shared/status/node-problems.ts';
+import type { FilterCheck } from '../installed-feed.ts';
 import {
   ARCHIVE_KEY,
   BOOTSTRAP_RECORD,
@@ -37,6 +38,8 @@ export interface Machine {
   probe?(url: string): ReturnType<Machine['run']>;
   /** The error of `resume` for an unfinished reconciliation, if any. Absent if the cluster is only simulated. */
   earlyRefusal?(cluster: { readonly url: string; readonly tls: TlsOptions }): Promise<CommandError | undefined>;
+  /** Absent if the cluster is only simulated. */
+  readonly filterRefusal?: FilterCheck;
   /** Waits for a second. */
   pause(): Promise<void>;
   report(line: string): void;

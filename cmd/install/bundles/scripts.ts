@@ -10,6 +10,7 @@ import { outputPathOf } from '../../shared/output-paths.ts';
 import { pathOf } from '../../shared/paths.ts';
 import type { Report, WorkContext } from '../../shared/progress.ts';
 import type { Problem } from '../../shared/status/node-problems.ts';
+import { checkFilters } from '../installed-feed.ts';
 import { DATA, NODE_UNIT, RESTORE_PAGE } from './bundle.ts';
 import { type Installation, refusal } from './installation.ts';
 import {
@@ -23,7 +24,7 @@ import {
 } from './node-checks.ts';
 import { checkPause, forgetPause, recordPause } from './restore-pause.ts';
 import { checkRevocations } from './revocations.ts';
-import { checkDatabases, knownProblems, nodeProblems, readinessProblems, verify } from './service-checks.ts';
+import { checkDatabases, installedFeeds, knownProblems, nodeProblems, readinessProblems, verify } from './service-checks.ts';
 
 interface BundleRestore extends Pick<RestoreRequest['target'], 'to' | 'until'> {
   /** Default: `restore.from`. */
@@ -45,6 +46,7 @@ export async function install(installation: Installation): Promise<void> {
   const outdated = new Map<string, Problem[]>();
   for (const unit of others)
     if (!(await installation.isCurrent(unit))) outdated.set(unit, await knownProblems(installation, unit, { isServing }));
+  await checkFilters(installedFeeds(installation, [...outdated.keys()]), installation.machine.filterRefusal);
   // A running node reads its key file on demand, so the file must not change unless the node can restart.
   if (isServing && (await installation.replacedKey()) !== undefined) await waitUntilStoppable(installation);
   await recordRevocations();

@@ -1,8 +1,10 @@
 // Fails an installation if a restarted service has a problem that it did not have before, so that a loop over the
 // machines stops at the first one.
+import { basename, dirname, join } from 'node:path';
 import type { NodeStatus } from '@ledgerline/client';
 import { checkDatabaseUrl } from '../../feeds/database-url.ts';
 import { newProblem, type Problem, problemsOf } from '../../shared/status/node-problems.ts';
+import type { InstalledFeed } from '../installed-feed.ts';
 import { NODE_UNIT } from './bundle.ts';
 import { type Installation, refusal } from './installation.ts';
 import { bundledConfig, queryStatus } from './node-checks.ts';
@@ -18,9 +20,34 @@ const NO_RESPONSE = 'does not respond';
 /** Throws if a feed may be unable to connect after its restart. An earlier release may have written the bundle. */
 export function checkDatabases(installation: Installation): void {
   for (const path of installation.manifest.services.flatMap(({ files }) => files)) {
-    const [, url] = /^LEDGERLINE_DATABASE="(.*)"$/m.exec(installation.textOf(path) ?? '') ?? [];
+    const url = variableIn(installation.textOf(path), 'LEDGERLINE_DATABASE');
     if (url !== undefined) checkDatabaseUrl(url, { env: {}, source: `the \`databaseFile\` of site.yaml, from which ${path} was written,` });
   }
+}
+
+/** The webhooks and publishers among `units` that this machine already has, as the bundle would start them. */
+export function installedFeeds(installation: Installation, units: readonly string[]): InstalledFeed[] {
+  const { manifest, record, directory } = installation;
+  const services = manifest.services.filter(({ unit }) => units.includes(unit) && record?.services.some((old) => old.unit === unit));
+  return services
+    .flatMap(({ files }) => files)
+    .flatMap((path) => {
+      const [command = '', url = ''] = ['FEED', 'LEDGERLINE_URL'].map((name) => variableIn(installation.textOf(path), name));
+      if (!/^(?:webhook|publish) /.test(command)) return [];
+      const [name, folder] = [basename(dirname(path)), join(directory, dirname(path))];
+      const tls = { ca: join(folder, 'ca.crt'), certificate: join(folder, `${name}.crt`), key: join(folder, `${name}.key`) };
+      return { name, args: wordsOf(command), url, tls };
+    });
+}
+
+/** Reads a variable from an `environment` file of a bundle. */
+function variableIn(text: string | undefined, name: string): string | undefined {
+  return new RegExp(`^${name}="(.*)"$`, 'm').exec(text ?? '')?.[1]?.replace(/\\(.)/g, '$1');
+}
+
+/** Splits a line of `shellLine`, as systemd does. */
+function wordsOf(line: string): string[] {
+  return (line.match(/(?:'[^']*'|\\.|[^ '\\])+/g) ?? []).map((word) => word.replace(/'([^']*)'|\\(.)/g, '$1$2'));
 }
 
 /** What a unit may report after its restart. `isServing` is whether this machine has a node of a running cluster. */

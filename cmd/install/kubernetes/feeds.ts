@@ -1,8 +1,11 @@
-// What the first hook does for the feeds of a release: it checks their databases, and records their starts in the
-// ConfigMap RELEASE-feeds, which their pods read.
+// What the first hook does for the feeds of a release: it checks their databases and filters, and records their starts
+// in the ConfigMap RELEASE-feeds, which their pods read.
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 import { checkDatabaseUrl } from '../../feeds/database-url.ts';
 import type { KubernetesApi, KubernetesObject } from '../../shared/kubernetes-api.ts';
 import { type FeedStarts, unknownStarts, withStarts } from '../feed-starts.ts';
+import type { InstalledFeed } from '../installed-feed.ts';
 import type { ReleaseSpec } from './spec.ts';
 
 interface StartsMap extends KubernetesObject {
@@ -21,6 +24,14 @@ export function checkDatabases({ feeds = {} }: ReleaseSpec, env: NodeJS.ProcessE
     const url = env[databaseVariable];
     if (url !== undefined) checkDatabaseUrl(url.trim(), { env: variables, source: `the Secret of ${feed}` });
   }
+}
+
+/** A new feed has no certificate yet. */
+export function installedFeeds({ filters = {} }: ReleaseSpec, { LEDGERLINE_URL: url = '' }: NodeJS.ProcessEnv): InstalledFeed[] {
+  return Object.entries(filters).flatMap(([name, { args, directory }]) => {
+    const tls = { ca: join(directory, 'ca.crt'), certificate: join(directory, 'tls.crt'), key: join(directory, 'tls.key') };
+    return existsSync(tls.key) ? { name, args, url, tls } : [];
+  });
 }
 
 /** The feeds of a restored release may have run in the release that it replaces. */

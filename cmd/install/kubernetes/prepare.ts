@@ -12,8 +12,9 @@ import { parseConfig, type ServerConfig } from '../../server/server-config.ts';
 import { type CommandError, usageError } from '../../shared/exit.ts';
 import { KubernetesApi } from '../../shared/kubernetes-api.ts';
 import type { WorkContext } from '../../shared/progress.ts';
+import { checkFilters, type FilterCheck } from '../installed-feed.ts';
 import { claimsOf, hasExisted, initialState } from './existing-volumes.ts';
-import { checkDatabases, recordStarts } from './feeds.ts';
+import { checkDatabases, installedFeeds, recordStarts } from './feeds.ts';
 import { checkFormerNames, checkNotRenamed } from './release-names.ts';
 import { chartHost, checkFenced, checkNotReplaced, type OwnRelease, prepareArchive, STORE_RETRY_MS } from './restore-fencing.ts';
 import { abandonHint, hasTarget, parseRequest, RECORD_SUFFIX, RESTORE_PAGE, type RestoreRequest, requestOf } from './restore-value.ts';
@@ -23,6 +24,7 @@ import { checkUpgrade } from './upgrade-checks.ts';
 interface HookContext extends WorkContext {
   /** The error of `resume` for an unfinished reconciliation, if any. */
   earlyRefusal?(): Promise<CommandError | undefined>;
+  readonly filterRefusal?: FilterCheck;
 }
 
 interface Release extends OwnRelease, HookContext, ReleaseSpec {
@@ -58,6 +60,7 @@ export async function runHook(args: HookValues, context: HookContext): Promise<v
   const domain = /\.(svc\..+):/.exec(own.peer)?.[1]?.concat('.') ?? 'svc';
   const spec = parseSpec(context.env.LEDGERLINE_HELM_SPEC ?? '{}', releaseSpec);
   checkDatabases(spec, context.env);
+  await checkFilters(installedFeeds(spec, context.env), context.filterRefusal);
   await checkUpgrade(api, { ...spec, name, replicas: Number(args.replicas), issuer: args.issuer });
   await prepareRelease({ ...context, ...spec, api, name, domain, config }, args.restore);
 }

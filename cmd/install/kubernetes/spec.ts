@@ -18,6 +18,8 @@ export const releaseSpec = z
       z.string(),
       z.object({ startsNow: z.boolean(), databaseVariable: z.string(), variables: z.record(z.string(), z.string()) }),
     ),
+    /** The webhooks and publishers to check, by component. The hook mounts the certificate of each in `directory`. */
+    filters: z.record(z.string(), z.object({ args: z.array(z.string()), directory: z.string() })),
   })
   .partial();
 export type ReleaseSpec = z.infer<typeof releaseSpec>;

@@ -25,6 +25,23 @@ feeds: {
   {{- end }}
   {{- end }}
   }
+filters: {{ include "ledgerline.prepare.filters" . }}
+{{- end }}
+
+{{- /* The running webhooks and publishers that have flags or a grant. The hook connects as each, to check its filters. */}}
+{{- define "ledgerline.prepare.filters" }}
+{{- $filters := dict }}
+{{- range $kind, $feeds := omit (include "ledgerline.feeds" . | fromJson) "mirror" }}
+{{- range $feed, $settings := $feeds }}
+{{- $component := print $kind "-" $feed }}
+{{- $runs := and $.Values.replicas (dig "replicas" 1 $settings) (not (include "ledgerline.off" (list $ $component $settings))) }}
+{{- if and $runs (or $settings.args (eq ($settings.role | default "") "scoped")) }}
+{{- $secret := printf "%s-%s-tls" (include "ledgerline.fullname" $) $feed }}
+{{- $_ := set $filters $component (dict "args" ($settings.args | default list) "secret" $secret "directory" (print "/etc/ledgerline/feeds/" $feed)) }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- toJson $filters }}
 {{- end }}
 
 {{- /* Takes the component of a feed. The hook's variable with the URL of its database. */}}
@@ -126,20 +143,33 @@ spec:
             {{- end }}
             {{- end }}
           {{- /* Only a restore reads the archive. */}}
-          {{- if include "ledgerline.unreconciled" . }}
+          {{- $isRestoring := include "ledgerline.unreconciled" . }}
+          {{- $filters := include "ledgerline.prepare.filters" . | fromJson }}
+          {{- if $isRestoring }}
           {{- include "ledgerline.archiveEnvFrom" . | nindent 10 }}
+          {{- end }}
+          {{- if or $restore $filters }}
           volumeMounts:
+            {{- if $isRestoring }}
             {{- include "ledgerline.scratchMount" . | nindent 12 }}
             {{- include "ledgerline.archiveMounts" . | nindent 12 }}
+            {{- else if $restore }}
+            {{- /* The hook asks the cluster whether it can resume. Before the restore, the Secret does not exist. */}}
+            - { name: certificates, mountPath: /etc/ledgerline/certs/{{ $name }}-0, readOnly: true }
+            {{- end }}
+            {{- range $component, $feed := $filters }}
+            - { name: {{ $component }}, mountPath: {{ $feed.directory }}, readOnly: true }
+            {{- end }}
       volumes:
+        {{- if $isRestoring }}
         - { name: scratch, emptyDir: {} }
         {{- include "ledgerline.archiveVolumes" . | nindent 8 }}
-      {{- else if $restore }}
-          {{- /* The hook asks the cluster whether it can resume. Before the restore, the Secret does not exist. */}}
-          volumeMounts:
-            - { name: certificates, mountPath: /etc/ledgerline/certs/{{ $name }}-0, readOnly: true }
-      volumes:
+        {{- else if $restore }}
         - { name: certificates, secret: { secretName: {{ $name }}-0-tls, optional: true } }
+        {{- end }}
+        {{- range $component, $feed := $filters }}
+        - { name: {{ $component }}, secret: { secretName: {{ $feed.secret }}, optional: true } }
+        {{- end }}
       {{- end }}
 {{- if not $restore.reconciled }}
 {{- range $claim := concat ($restore.fromClaims | default list) ($restore.laterClaims | default list) | uniq }}
