@@ -1,14 +1,15 @@
 // Installs a release from its own chart and image. Upgrades it and rolls it back under payments, and then
 // follows "Abandon a restore" of docs/reference/restore.md. Each test continues from the previous one.
 import assert from 'node:assert/strict';
+import { randomBytes } from 'node:crypto';
 import type { TestContext } from 'node:test';
 import { commandsIn, readPage } from '../../support/page.ts';
 import { Cleanups } from '../../support/processes.ts';
 import { releasedVersion, type SupportedRelease } from '../../support/released.ts';
 import { buildImage, buildReleasedImage, type Image } from './harness/images.ts';
-import { Namespace, stepsOf } from './harness/namespace.ts';
+import { eventually, Namespace, stepsOf } from './harness/namespace.ts';
 import { Payments } from './harness/payments.ts';
-import { startS3 } from './harness/services.ts';
+import { startPostgres, startReceiver, startS3 } from './harness/services.ts';
 
 const TIMEOUT = '--timeout=15m';
 const SERVERS = 'app.kubernetes.io/component in (node,gateway)';
@@ -21,16 +22,22 @@ export async function checkInstallation(
   const scope = new Cleanups();
   context.after(() => scope.run());
   const { directory } = await releasedVersion(commit);
-  const [released, image, s3, ns] = await Promise.all([
+  const [released, image, s3, postgres, receiver, ns] = await Promise.all([
     buildReleasedImage(commit),
     buildImage(scenario),
     startS3(scope),
+    startPostgres(scope),
+    startReceiver(scope),
     Namespace.create(scope, scenario),
   ]);
   const step = stepsOf(context, ns);
   const archive = { url: s3.newUrl(), credentialsSecret: 's3' };
   await ns.setSecret('s3', s3.env);
-  await ns.writeValues({ image: released, archive, gateway: { replicas: 1 }, clients: { shop: { role: 'reader' } } });
+  const secret = `whsec_${randomBytes(32).toString('base64')}`;
+  await ns.setSecret('feeds', { url: postgres.url.replace(/\?.*/, ''), secret });
+  const orders = { to: receiver.url, from: 'now', secret: 'feeds', databaseSecret: 'feeds', args: ['--allow-http'] };
+  const webhooks = { orders, sellers: { ...orders, args: [...orders.args, '--account', 'sellers:*'] } };
+  await ns.writeValues({ image: released, archive, gateway: { replicas: 1 }, clients: { shop: { role: 'reader' } }, webhooks });
   await ns.shell([`helm install ledger '${directory}/source/deploy/chart' -f values.yaml ${TIMEOUT}`]);
   const tls = await ns.tlsFiles('ledger-operator-tls');
   const ledger = await ns.connect('ledger', tls);
@@ -41,21 +48,39 @@ export async function checkInstallation(
     const images = await ns.kubectl('get', 'pods', ...selector, '-o', 'jsonpath={.items[*].spec.containers[0].image}');
     assert.deepEqual(images.split(' '), Array(4).fill(`${repository}:${tag}`));
     await payments.more();
+    await checkDelivered();
   };
-
-  await step('refuses this chart with its own image, and replaces no pod', async () => {
-    const pods = () => ns.kubectl('get', 'pods', '-l', SERVERS, '-o', 'jsonpath={.items[*].metadata.uid}');
+  const deliveredKeys = () => receiver.requests.flatMap(({ body }) => /"(load:\d+)"/.exec(body)?.[1] ?? []);
+  /** The webhook has neither skipped a payment since its first one, nor returned to that. */
+  const checkDelivered = async () => {
+    const keys = [...payments.acknowledged.keys()];
+    await eventually('the webhook delivers', () => deliveredKeys().includes(keys.at(-1) ?? ''));
+    const [first = '', ...later] = deliveredKeys();
+    const missing = keys.slice(keys.indexOf(first)).filter((key) => !later.includes(key));
+    assert.deepEqual(missing, [first]);
+  };
+  const checkRefused = async (changes: object, message: RegExp) => {
+    const pods = () => ns.kubectl('get', 'pods', '-l', '!job-name', '-o', 'jsonpath={.items[*].metadata.uid}');
     const before = await pods();
-    await assert.rejects(ns.upgrade('ledger', {}, '--reuse-values', TIMEOUT), /ledger-prepare/);
-    assert.match(await ns.kubectl('logs', 'job/ledger-prepare'), /Unknown arguments: needs-image/);
+    await assert.rejects(ns.upgrade('ledger', changes, '--reuse-values', TIMEOUT), /ledger-prepare/);
+    assert.match(await ns.kubectl('logs', 'job/ledger-prepare'), message);
     assert.equal(await pods(), before);
     await paysWith(released);
+  };
+  await eventually('the webhook starts', () => deliveredKeys().length > 0);
+
+  await step('refuses this chart with its own image, and replaces no pod', () => checkRefused({}, /Unknown arguments: needs-image/));
+
+  await step('refuses an upgrade that would stop a feed, and replaces no pod', async () => {
+    await checkRefused({ image }, /has a remote host and no sslmode/);
+    await ns.setSecret('feeds', { url: postgres.url, secret });
+    await checkRefused({ image }, /webhook-sellers would stop at its next start/);
   });
 
   await step('upgrades in place, also if Helm waits as in Flux and Terraform', async () => {
     const before = await crl();
     const changes = { image, ipv6: true, commonLabels: { team: 'payments' }, tls: { revoke: { shop: 'leaked' } } };
-    await ns.upgrade('ledger', changes, '--reuse-values', '--wait', TIMEOUT);
+    await ns.upgrade('ledger', changes, '--reuse-values', '--set=webhooks.sellers.replicas=0', '--wait', TIMEOUT);
     await paysWith(image);
     assert.notEqual(await crl(), before);
   });

@@ -20,6 +20,7 @@ import {
   certs,
   checkFeeds,
   checkPaidOnce,
+  delivered,
   directory,
   edit,
   HOSTS,
@@ -33,6 +34,7 @@ import {
   offerStore,
   onAll,
   onEach,
+  paid,
   RESTORE,
   RIG,
   removeSite,
@@ -49,8 +51,18 @@ import {
 const ABANDON = 'docs/reference/restore.md#abandon-a-restore';
 const MEMBERS = 'docs/operating/maintenance.md#with-bundles';
 
+const feeds = await offerFeeds();
+/** The webhook of the released site. Its checkpoint outlasts that site, so it has another name than the later one. */
+const first = feeds.webhooks.orders;
+
 const asReleased = (command: string) => shell.run(`PATH="$RIG_DIR/ledgerline-${LAST_VERSION}/bin:$PATH"; ${command}`);
 const checkVersion = async (version: string) => assert.match((await healthy()).out, new RegExp(` version ${version}$`, 'm'));
+/** The webhook has neither skipped a payment, nor returned to the first one. */
+const checkDelivered = async () => {
+  const countOf = (key: string) => delivered.filter((body) => body.includes(`"${key}"`)).length;
+  await until('the webhook delivers', () => [...paid.keys()].every((key) => countOf(key) > 0));
+  assert.equal(countOf('pay:0'), 1);
+};
 const refusalOf = async (bundle: string) => (await shell.run(`ssh n1 sudo sh ${bundle}/install.sh`, { exit: 1 })).err;
 
 step(`${LAST_VERSION} installs a site, and revokes a certificate and a token`, async () => {
@@ -59,18 +71,28 @@ step(`${LAST_VERSION} installs a site, and revokes a certificate and a token`, a
   await installPackage(LAST_VERSION);
   const keys = yamlIn(INSTALL);
   edit({ ...keys, archive: { ...keys.archive, url: 's3://ledgerline/released' }, gateway: { machines: ['n1'] } });
+  edit({ webhooks: { first, sellers: { ...first, machines: ['n1'], args: [...first.args, '--account', 'sellers:*'] } } });
   const keep = (name: string) => `${INIT}; cp -r site/n1 ${name}; scp -r ${name} n1:`;
   await asReleased(`${keep('old-crl')}; . site/operator.env; ledgerline certs revoke payments --dir site/certs
     ledgerline gateway token create leaked --role writer; ${keep('old-token')}; ledgerline gateway token revoke leaked; ${INIT}`);
   await onAll(INSTALL_ALL);
   await addService();
+  await until('the webhook starts', async () => (await fetch('http://n1:7602/readyz')).ok);
+  await underPayments(() => sleep(1_000));
+  await checkDelivered();
   await checkVersion(LAST_VERSION);
 });
 
 step('that site is upgraded under payments, and refuses its older bundles', async () => {
   await installPackage(VERSION);
   assert.match(await refusalOf('old-crl'), /lacks revocations of certificates/);
+  await shell.run(`${INIT}; scp -r site/n1 n1:`);
+  const refused = await shell.run('ssh n1 sudo sh n1/install.sh', { exit: 2 });
+  assert.match(refused.err, /sellers would stop at its next start/);
+  assert.doesNotMatch(refused.out, /started/);
+  edit({ webhooks: { first } });
   await underPayments(apply);
+  await checkDelivered();
   assert.match(await refusalOf('old-token'), /revoked on this machine: leaked/);
   await checkVersion(VERSION);
 });
@@ -80,19 +102,20 @@ step('the upgrade is rolled back under payments', async () => {
   await underPayments(() => asReleased(INIT).then(() => onAll(INSTALL_ALL)));
   await checkVersion(LAST_VERSION);
   await checkPaidOnce();
+  await checkDelivered();
+  delivered.length = 0;
 });
 
 step('the first installation gives a healthy cluster', async () => {
   await removeSite();
   await installPackage(VERSION);
-  edit({ ...yamlIn(INSTALL), gateway: undefined });
+  edit({ ...yamlIn(INSTALL), gateway: undefined, webhooks: undefined });
   await apply();
   await addService();
 });
 
 step('gateways and feeds are added, and a second installation restarts nothing', async () => {
-  const keys = await offerFeeds();
-  edit(keys);
+  edit(feeds);
   const token = (await asOperator('ledgerline gateway token create till --role writer')).out.trim();
   await underPayments(async () => {
     assert.doesNotMatch(await apply(), /started ledgerline\.service/);
@@ -220,7 +243,7 @@ step('after the loss of all disks, only a restore of the latest archive starts a
   edit({ hosts: HOSTS, removed: [], archive: { ...archive, url: 's3://ledgerline/production-3' }, restore });
   await apply('restore.sh');
   await shell.repeat('. site/operator.env; ledgerline status');
-  await shell.run(`ssh n1 sudo sh n1/reconcile.sh ${archive.url}`, { exit: 9 });
+  await shell.run('ssh n1 sudo sh n1/reconcile.sh s3://ledgerline/production-2', { exit: 9 });
   await shell.run('. site/operator.env; ledgerline resume');
   await checkPaidOnce();
 });
