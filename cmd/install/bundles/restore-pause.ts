@@ -4,6 +4,7 @@ import { readdir, rm } from 'node:fs/promises';
 import { unless } from '../../../log/format/errors.ts';
 import { readOrigin } from '../../../log/identity/backup-markers-file.ts';
 import { readOnlyDisk } from '../../../log/inspect/read-only-disk.ts';
+import { connectTls } from '../../server/serve-tls.ts';
 import { textIn } from '../../shared/authority.ts';
 import { DATA, RESTORE_PAGE } from './bundle.ts';
 import { type Installation, refusal } from './installation.ts';
@@ -39,7 +40,7 @@ export async function checkPause(installation: Installation): Promise<(() => Pro
   if (!isBootstrapped(installation))
     throw refusal('the restored cluster has not started, so it cannot be reconciled yet', 'first run restore.sh on all nodes');
   if (resumes === recorded) {
-    const { tls } = await bundledConfig(installation);
+    const { tls } = connectTls(await bundledConfig(installation));
     const early = tls && (await installation.machine.earlyRefusal?.({ url: node.url, tls }));
     if (early !== undefined) throw refusal(early.message, `nothing was installed: ${early.hint}. Then run install.sh again`);
     return () => resume(installation);

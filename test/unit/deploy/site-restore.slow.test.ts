@@ -4,6 +4,7 @@ import { X509Certificate } from 'node:crypto';
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { type TestContext, test } from 'node:test';
 import { runAbandonRestore, runInstall, runRestore } from '../../../cmd/cli/deploy/run-deploy.ts';
+import type { Machine } from '../../../cmd/install/bundles/installation.ts';
 import { crlIn } from '../../../cmd/shared/authority.ts';
 import { CommandError } from '../../../cmd/shared/exit.ts';
 import { nodeDisk } from '../../../log/disk/node-disk.ts';
@@ -58,7 +59,12 @@ test('a pause runs the mirror and its own gateway, and ends once, before the oth
   await describe({ reconciled: true });
   await assert.rejects(install(), /has not started/);
   bootstrap();
-  Object.assign(machine, { earlyRefusal: async () => new CommandError('unfinished', { code: 'NOT_READY', hint: 'reconcile' }) });
+  const earlyRefusal: Machine['earlyRefusal'] = async ({ tls }) => {
+    // The client refuses any other key of the node's `tls` section, and the check would then be skipped.
+    assert.deepEqual(Object.keys(JSON.parse(JSON.stringify(tls))).sort(), ['ca', 'certificate', 'key']);
+    return new CommandError('unfinished', { code: 'NOT_READY', hint: 'reconcile' });
+  };
+  Object.assign(machine, { earlyRefusal });
   await assert.rejects(install(), /unfinished/);
   assert.deepEqual([...machine.active], [NODE, RECONCILE, MIRROR]);
   Object.assign(machine, { earlyRefusal: async () => undefined });
