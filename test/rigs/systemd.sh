@@ -37,8 +37,7 @@ build_base() {
 }
 
 start_site() {
-  # The rig's own cgroup has about twelve busy processes. On a loaded machine, it would get the CPU time of one.
-  for shares in /sys/fs/cgroup/cpu*/cpu.shares; do [ ! -e "$shares" ] || echo $((12 * 1024)) >"$shares"; done
+  claim_cpu
   ip link add lan address 02:00:00:00:00:01 type bridge
   ip address add 10.95.0.1/24 dev lan
   ip link set lan up
