@@ -117,7 +117,7 @@ async function runCommands(env: NodeJS.ProcessEnv, program: string): Promise<voi
   const [last = '', since = '', range = '', taken = '', listed = '', verified = ''] = others;
   assert.match(bank, /bank/);
   assert.match(opened, /alice.*shop/s);
-  assert.match(deposited, /offset 3/);
+  assert.ok(README.split('\n', 30).join('\n').includes(`50.00\n${deposited}\`\`\``), deposited);
   assert.match(paid, /status +committed/);
   assert.match(statement, /bank .*50\.00 +50\.00/);
   assert.match(submitted, /committed at offset 4/);
