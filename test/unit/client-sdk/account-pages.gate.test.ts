@@ -1,11 +1,9 @@
-// Runs every TypeScript example of the pages on concepts, retries, accounts, holds, refunds and grants as printed, and
-// the README's example of the log.
+// Runs every TypeScript example of the pages on concepts, retries, accounts, holds, refunds and grants as printed.
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { format } from 'node:util';
 import { Ledgerline } from '@ledgerline/client';
-import { memoryStore } from '@ledgerline/client/memory';
 import { memoryLedger } from '@ledgerline/client/testing';
 import { openPayments } from '../../../client-sdk/examples/payment-service/payments.ts';
 import { blockIn, readPage } from '../../support/page.ts';
@@ -45,9 +43,20 @@ test('the examples of docs/concepts.md pay and ship once, although they run twic
   assert.deepEqual(await balancesOf(ledger, 'bank', 'erin'), [-4115n - 5000n, 3800n]);
 });
 
-test("the README's example of the log prints what it shows", async () => {
-  await using testing = await memoryLedger();
-  await run(/```js\n(.*?)```/s.exec(readPage('README.md#use-the-log-by-itself'))?.[1], { ledger: testing.ledger, memoryStore });
+test('the examples of docs/designing-accounts.md post once, and a payout is either sent or returned', async () => {
+  const [chart, conversion, revaluation, payout, sent, failed, freeze] = examplesOf('designing-accounts.md', 7);
+  for (const [first, second, balances] of [
+    [sent, failed, [49_00n, 0n, -150_00n]],
+    [failed, sent, [99_00n, 0n, -200_00n]],
+  ] as const) {
+    await using testing = await memoryLedger();
+    const { ledger } = testing;
+    const scope = { ledger, accounts: ledger.accounts() };
+    await run(chart, { ledger });
+    for (const code of [conversion, revaluation, payout, first, freeze]) for (const _ of [1, 2]) await run(code, scope);
+    await assert.rejects(run(second, scope), { code: 'DECLINED' });
+    assert.deepEqual(await balancesOf(ledger, 'wallets:alice:EUR', 'payouts:EUR', 'assets:bank:EUR'), balances);
+  }
 });
 
 test('the examples of docs/retries.md pay once despite a lost response', async (context) => {
