@@ -1,5 +1,5 @@
 // Chooses the hint for a failed connection to a broker. A frozen server and a mismatch of TLS can cause the same error,
-// so a hint names a security setting only on evidence: an error code, or a greeting (docs/internals/broker-link.md).
+// so a hint names a security setting only on evidence: an error code, or a greeting.
 import { isLoopback } from '../../../consensus/vocabulary/loopback.ts';
 import { type Address, innermostCause, reasonOf, type Security } from './broker.ts';
 import { type Greeting, readGreeting, type Transport } from './broker-greeting.ts';

@@ -1,6 +1,8 @@
 // Recognizes the limit of Azure Event Hubs, which closes the connection on a large request instead of refusing it. An
-// outage closes connections too, so the limit is measured with requests that store nothing
-// (docs/internals/broker-link.md).
+// outage closes connections too, so the limit is measured with requests that store nothing. Requests just below
+// it must be answered until their total reaches the size of the event, which rules out a proxy that resets after some
+// bytes. One just above it must then close the connection. If a service has another limit, or exempts `ApiVersions`
+// from it, no trial passes and the event is retried indefinitely.
 import type { Message } from './broker.ts';
 
 /** As Microsoft documents it. */
