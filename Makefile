@@ -26,7 +26,7 @@ LONG_FORMS := sim model planted-bugs exhaustive crash-states bit-sweep power-cut
   chaos-run chaos-planted-bugs chaos-service view-test soak replacement-test upgrade-test bad-clients-test \
   upgrade-keys-test console-test archive-test package-test
 
-.PHONY: build help demo dev test gate test-slow test-all test-long coverage lint fix verify proto pages models pack clean sim \
+.PHONY: build help demo dev test gate test-slow test-all test-long coverage lint fix verify proto pages site models pack clean sim \
   sim-daily shrink model exhaustive crash-states bit-sweep kill-test kill-points-test chaos-run power-cuts view-test \
   soak replacement-test upgrade-test bad-clients-test console-test archive-test package-test kubernetes-test \
   planted-bugs chaos-planted-bugs chaos-service bench bench-peers bench-transfers bench-archive bench-growth \
@@ -114,6 +114,14 @@ proto: $(INSTALLED)
 ## Regenerate docs/reference and the list of metrics. Commit the result
 pages: build
 	@$(NODE) build/test/rules/pages/pages.js
+
+## Build the manual as a searchable site in build/site. It fails on a broken link
+site: deploy/site/node_modules/.installed
+	@cd deploy/site && node_modules/.bin/vitepress build
+
+deploy/site/node_modules/.installed: deploy/site/package-lock.json
+	cd deploy/site && npm ci --ignore-scripts --no-audit --no-fund
+	@touch $@
 
 ## Regenerate the models of the Python, Go and Java clients. Commit the result
 models: build
