@@ -8,6 +8,8 @@ import { GrantsView } from './accounts/grants-view.tsx';
 import { HoldView } from './accounts/hold-view.tsx';
 import { PeriodView } from './accounts/period-view.tsx';
 import { CallerContext, TimeZoneContext, useIsScoped } from './api/caller.ts';
+import { gatewaySettings } from './api/session.ts';
+import { VisitContext } from './api/use-resource.ts';
 import { useSession } from './api/use-session.ts';
 import { ClusterView } from './cluster/cluster-view.tsx';
 import { type ClusterState, useCluster } from './cluster/use-cluster.ts';
@@ -20,8 +22,11 @@ import { SignIn } from './sign-in.tsx';
 import { useTheme } from './theme.ts';
 import { TransactionView } from './transactions/transaction-view.tsx';
 import { AssetNames } from './ui/asset-name.tsx';
+import { isDate } from './ui/format.ts';
 import { Empty, Loaded, PageHeading, ProblemNotice } from './ui/page.tsx';
+import { useScrollPosition } from './ui/place.ts';
 import { type Route, useRoute } from './ui/route.ts';
+import { visibleText } from './ui/text.tsx';
 
 export function App() {
   const theme = useTheme();
@@ -60,8 +65,8 @@ function Frame({ caller, ...props }: Pick<Parameters<typeof Header>[0], 'caller'
     if (focusedPage.current === page) return;
     focusedPage.current = page;
     (main.current?.querySelector<HTMLElement>(`#${SEARCH_INPUT_ID}`) ?? main.current)?.focus({ preventScroll: true });
-    scrollTo(0, 0);
   }, [page]);
+  useScrollPosition(route, page);
   return (
     <CallerContext.Provider value={caller}>
       <button type="button" class="skip" onClick={() => main.current?.focus()}>
@@ -69,12 +74,19 @@ function Frame({ caller, ...props }: Pick<Parameters<typeof Header>[0], 'caller'
       </button>
       <Header route={route} cluster={cluster} caller={caller} {...props} />
       <main ref={main} tabIndex={-1}>
+        {gatewaySettings().isDrill && (
+          <p class="notice unsure">
+            <strong>This is a drill, not the ledger.</strong> It lacks later payments, and its own are rehearsals.
+          </p>
+        )}
         <TimeZoneContext.Provider value={timeZone}>
           <AssetNames>
             {route.view === 'cluster' && caller.role !== 'scoped' ? (
               <ClusterView cluster={cluster} route={route} />
             ) : (
-              <View key={`${page} ${route.partition}`} route={route} status={cluster} />
+              <VisitContext.Provider value={route.visit}>
+                <View key={`${page} ${route.partition}`} route={route} status={cluster} />
+              </VisitContext.Provider>
             )}
           </AssetNames>
         </TimeZoneContext.Provider>
@@ -90,15 +102,18 @@ function View({ route, status }: { readonly route: Route; readonly status: Clust
   const text = query.get('q') ?? '';
   const isScoped = useIsScoped();
   if (isScoped && view === 'cluster') return <NoView title="Not available" text="The role scoped may not read the cluster's activity" />;
+  const badDate = ['date', 'from', 'to'].flatMap((name) => query.getAll(name)).find((date) => !isDate(date));
+  if (badDate !== undefined)
+    return <NoView title="Invalid date" text={`“${visibleText(badDate)}” is not a date of the calendar, such as 2026-01-31`} />;
   if (view === 'grants') return <GrantsView partition={partition} />;
   if (view === 'accounts') return id === '' ? <AccountsView route={route} /> : <AccountView route={route} />;
   if (view === 'period') return <PeriodView route={route} />;
   if (view === 'holds' && id !== '') return <HoldView route={route} />;
-  if (view === 'transactions' && id !== '') return <TransactionView route={route} committed={committed} />;
+  if (view === 'transactions' && id !== '') return <TransactionView key={route.visit} route={route} committed={committed} />;
   if (view === '' && text !== '')
     return (
       <Loaded resource={partitions === undefined ? { problem: status.problem } : { value: partitions }}>
-        {(all) => <SearchView route={route} text={text} partitions={all.map((one) => one.partition)} />}
+        {(all) => <SearchView key={route.visit} route={route} text={text} partitions={all.map((one) => one.partition)} />}
       </Loaded>
     );
   if ((view === '' || view === 'log') && partitions?.some((one) => one.partition === partition) !== false) {

@@ -1,6 +1,6 @@
 // The header of every view: navigation, search, health, partition, caller and theme.
 import type { Caller } from './api/caller.ts';
-import { signInSettings, storedToken } from './api/session.ts';
+import { gatewaySettings, storedToken } from './api/session.ts';
 import { type ClusterState, HEALTH_TONES } from './cluster/use-cluster.ts';
 import { SearchBox } from './search/search-box.tsx';
 import type { useTheme } from './theme.ts';
@@ -29,7 +29,7 @@ export function Header({ route: { view, query, partition }, cluster, caller, the
   const kept = view === 'period' ? Object.fromEntries(query) : { q: text, date: query.get('date') ?? '' };
   const partitions = cluster.sample?.status.partitions ?? [];
   const user = caller.displayName ?? caller.subject ?? caller.name;
-  const { signOutUrl } = signInSettings();
+  const { signOutUrl } = gatewaySettings();
   const themeLabel = `Switch to the ${theme.isDark ? 'light' : 'dark'} theme`;
   return (
     <header class="top">

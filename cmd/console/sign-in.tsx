@@ -1,7 +1,7 @@
 // The pages for a user who is not signed in: a form for a token, or the reason and the next step.
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { getJson, problemOf } from './api/http.ts';
-import { signInSettings, storeToken } from './api/session.ts';
+import { gatewaySettings, storeToken } from './api/session.ts';
 import { isFromProxy, type Refusal, signInAgain } from './api/use-session.ts';
 import { useTitle } from './ui/page.tsx';
 import { Text } from './ui/text.tsx';
@@ -20,7 +20,7 @@ interface Props {
 }
 
 export function SignIn(props: Props) {
-  return props.refusal.state === 'anonymous' && signInSettings().acceptsTokens ? <TokenForm {...props} /> : <Refused {...props} />;
+  return props.refusal.state === 'anonymous' && gatewaySettings().acceptsTokens ? <TokenForm {...props} /> : <Refused {...props} />;
 }
 
 function Refused({ refusal, onSignOut }: Props) {
@@ -29,7 +29,7 @@ function Refused({ refusal, onSignOut }: Props) {
   useTitle(title);
   const main = useRef<HTMLElement>(null);
   useEffect(() => main.current?.focus(), []);
-  const canSignOut = signInSettings().signOutUrl !== undefined;
+  const canSignOut = gatewaySettings().signOutUrl !== undefined;
   return (
     <main class="sign-in" ref={main} tabIndex={-1}>
       <div class="card">

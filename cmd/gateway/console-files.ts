@@ -29,12 +29,15 @@ interface Loaded {
   readonly etag: string;
 }
 
-/** Each file is read at its first request, and then kept in memory. The page gets `signIn` as an attribute. */
-export function addConsoleFiles(app: FastifyInstance, signIn: { acceptsTokens: boolean; signOutUrl: string | undefined }): void {
+/** Each file is read at its first request, and then kept in memory. The page gets `settings` as an attribute. */
+export function addConsoleFiles(
+  app: FastifyInstance,
+  settings: { acceptsTokens: boolean; signOutUrl: string | undefined; isDrill: true | undefined },
+): void {
   for (const { path, name, type } of FILES) {
     let loaded: Loaded | undefined;
     const handle: PlainRoute['handle'] = async ({ headers }, reply) => {
-      loaded ??= await load(name, `<body data-sign-in="${encodeURIComponent(JSON.stringify(signIn))}">`);
+      loaded ??= await load(name, `<body data-settings="${encodeURIComponent(JSON.stringify(settings))}">`);
       const { plain, compressed, etag } = loaded;
       reply.headers({ 'content-security-policy': CONSOLE_POLICY, 'cache-control': 'no-cache', vary: 'Accept-Encoding', etag });
       if (headers['if-none-match']?.includes(etag) === true) return reply.code(304).send();

@@ -212,7 +212,7 @@ function createApp(parts: Parts): FastifyInstance {
     },
   });
   addProbes(app, state);
-  addConsoleFiles(app, { acceptsTokens: tokens !== undefined, signOutUrl: settings.signOutUrl });
+  addConsoleFiles(app, { acceptsTokens: tokens !== undefined, signOutUrl: settings.signOutUrl, isDrill });
   limitConnections(app.server, limits.connectionsMax, log);
   connections.attachTo(app.server);
   https?.attachTo(app.server as Server);

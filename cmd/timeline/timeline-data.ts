@@ -43,8 +43,3 @@ export function clockText(seconds: number): string {
   const rest = (tenths % 600) / 10;
   return `${Math.floor(tenths / 600)}:${rest < 10 ? '0' : ''}${rest}`;
 }
-
-/** Formats seconds since 1970 as `14:05:09`, in the local time zone. */
-export function wallClockText(seconds: number): string {
-  return new Date(seconds * 1000).toTimeString().slice(0, 8);
-}

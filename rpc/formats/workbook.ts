@@ -33,7 +33,7 @@ export interface Sheet<Item> {
  * long for one sheet continues on further sheets, each with the heading.
  */
 export async function* workbookBytes<Item>(items: AsyncIterable<Item>, sheet: Sheet<Item>): AsyncGenerator<Uint8Array> {
-  const { writeXlsxStream } = await import('hucre/xlsx');
+  const { writeXlsxStream } = await import('./xlsx-writer.ts');
   const source = items[Symbol.asyncIterator]();
   const first = await source.next();
   const heading = sheet.heading(first.done ? undefined : first.value);

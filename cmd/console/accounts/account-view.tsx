@@ -2,7 +2,7 @@
 import { useTimeZone } from '../api/caller.ts';
 import { type Account, accountPath, type Hold, type List } from '../api/ledger.ts';
 import { useJson, useResource } from '../api/use-resource.ts';
-import { Card, Empty, Fact, Loaded, PageHeading, Table } from '../ui/page.tsx';
+import { Card, Empty, Fact, Loaded, PageHeading, ReadAt, Table } from '../ui/page.tsx';
 import { Pager } from '../ui/pager.tsx';
 import { linkTo, type Route } from '../ui/route.ts';
 import { Text } from '../ui/text.tsx';
@@ -33,10 +33,10 @@ export function AccountView({ route }: { readonly route: Route }) {
       <Loaded resource={account}>
         {(value) => (
           <>
-            <Figures account={value} />
+            <Figures account={value} readAt={account.readAt} />
             <div class="columns">
               <HistoryCard period={periodOf(route, timeZone)} asset={value.asset} />
-              <Details account={value} />
+              <Details account={value} readAt={account.readAt} />
             </div>
             <Holds route={route} asset={value.asset} />
             <Statement route={route} asset={value.asset} />
@@ -47,24 +47,32 @@ export function AccountView({ route }: { readonly route: Route }) {
   );
 }
 
-function Figures({ account: { asset, balance, available, heldDebits, heldCredits } }: { readonly account: Account }) {
+interface Read {
+  readonly account: Account;
+  readonly readAt: number | undefined;
+}
+
+function Figures({ account: { asset, balance, available, heldDebits, heldCredits }, readAt }: Read) {
   const figures = { Balance: balance, Available: available, 'Held, outgoing': heldDebits, 'Held, incoming': heldCredits };
   return (
-    <dl class="card figures">
-      {Object.entries(figures).map(([name, units]) => (
-        <Fact name={name}>
-          <Amount units={units} asset={asset} />
-        </Fact>
-      ))}
-    </dl>
+    <div class="card">
+      <dl class="figures balances">
+        {Object.entries(figures).map(([name, units]) => (
+          <Fact name={name}>
+            <Amount units={units} asset={asset} />
+          </Fact>
+        ))}
+      </dl>
+      <ReadAt at={readAt} />
+    </div>
   );
 }
 
-function Details({ account: { asset, min, max, debits, credits, metadata } }: { readonly account: Account }) {
+function Details({ account: { asset, min, max, debits, credits, metadata }, readAt }: Read) {
   const amounts = { Minimum: min, Maximum: max, 'Total debits': debits, 'Total credits': credits };
   const entries = Object.entries(metadata);
   return (
-    <Card title="Details">
+    <Card title="Details" readAt={readAt}>
       <dl class="facts">
         <Fact name="Asset">
           <Text value={asset} />
@@ -103,7 +111,7 @@ function HistoryCard({ period, asset }: { readonly period: Period; readonly asse
     ({ isSampled }) => (isSampled ? SAMPLED_REFRESH_MS : REFRESH_MS),
   );
   return (
-    <Card title={period.by === undefined ? 'Balance over time' : 'Balance by value date'}>
+    <Card title={period.by === undefined ? 'Balance over time' : 'Balance by value date'} readAt={history.readAt}>
       <Loaded resource={history}>
         {(value) =>
           value.points.length === 0 ? (
@@ -119,12 +127,12 @@ function HistoryCard({ period, asset }: { readonly period: Period; readonly asse
 
 function Holds({ route, asset }: { readonly route: Route; readonly asset: string }) {
   const { id, partition, query } = route;
-  const path = accountPath(id, '/holds', { partition, limit: HOLDS_PAGE_ROWS, cursor: query.get('holds') ?? undefined });
+  const path = accountPath(id, '/holds', { partition, limit: HOLDS_PAGE_ROWS, cursor: query.get('cursorOfHolds') ?? undefined });
   const holds = useJson<List<Hold>>(path, REFRESH_MS);
   const timeZone = useTimeZone();
   const isEmpty = holds.value?.items.length === 0;
   return (
-    <Card title="Open holds" actions={isEmpty && <span class="muted">None</span>}>
+    <Card title="Open holds" readAt={holds.readAt} actions={isEmpty && <span class="muted">None</span>}>
       {!isEmpty && (
         <Loaded resource={holds}>
           {({ items }) => (
@@ -150,7 +158,7 @@ function Holds({ route, asset }: { readonly route: Route; readonly asset: string
           )}
         </Loaded>
       )}
-      <Pager route={route} parameter="holds" next={holds.value?.next} labels={['First holds', 'More holds']} />
+      <Pager route={route} parameter="cursorOfHolds" page={holds.value} labels={{ first: 'First holds', next: 'More holds' }} />
     </Card>
   );
 }

@@ -3,7 +3,7 @@ import type { AccountGrant } from '@ledgerline/client';
 import { withQuery } from '../api/http.ts';
 import { useJson } from '../api/use-resource.ts';
 import { countText } from '../ui/format.ts';
-import { Empty, Loaded, PageHeading, Table } from '../ui/page.tsx';
+import { Empty, Loaded, PageHeading, ReadAt, Table } from '../ui/page.tsx';
 import { Text } from '../ui/text.tsx';
 import { REFRESH_MS } from './statement.tsx';
 
@@ -23,7 +23,9 @@ export function GrantsView({ partition }: { readonly partition: number }) {
   const command = `ledgerline grants set NAME --partition ${partition} --key-prefix PREFIX --debit PATTERN --credit PATTERN --read PATTERN`;
   return (
     <>
-      <PageHeading title="Grants" />
+      <PageHeading title="Grants">
+        <ReadAt at={resource.readAt} />
+      </PageHeading>
       <section class="card">
         <Loaded resource={resource}>
           {({ grants }) =>

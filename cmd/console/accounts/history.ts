@@ -1,5 +1,5 @@
 // Reads the statement of an account, and derives its balance over time with a bounded number of requests.
-import { getJson, type Parameters, problemOf } from '../api/http.ts';
+import { getJson, ignoring, type Parameters, problemOf } from '../api/http.ts';
 import { accountPath, type List, type StatementLine } from '../api/ledger.ts';
 
 /** A statement of up to this many lines is charted exactly. */
@@ -37,6 +37,16 @@ export async function readStatement({ id, ...period }: Period, parameters: Param
     if (code !== 'COMPACTED' || offset === undefined || period.by !== undefined) throw error;
     return { ...(await read({ since: offset })), retainedFrom: offset };
   }
+}
+
+/** During an upgrade, a node of an earlier release cannot add the data of the lines. */
+export async function readDescribed(
+  period: Period,
+  parameters: Parameters,
+  signal: AbortSignal,
+): Promise<StatementPage & { readonly withData?: true }> {
+  const described = await readStatement(period, { ...parameters, withData: true }, signal).catch(ignoring('VERSION_SKEW'));
+  return described === undefined ? readStatement(period, parameters, signal) : { ...described, withData: true };
 }
 
 export async function readHistory(period: Period, signal: AbortSignal): Promise<History> {

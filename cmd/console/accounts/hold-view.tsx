@@ -2,9 +2,10 @@
 import { useIsScoped, useTimeZone } from '../api/caller.ts';
 import { getJson, withQuery } from '../api/http.ts';
 import { type AccountTransaction, type HoldDetails, holdPath, type List } from '../api/ledger.ts';
+import { readPage } from '../api/paging.ts';
 import { useAssets } from '../api/use-assets.ts';
 import { useJson, useResource } from '../api/use-resource.ts';
-import { Card, Fact, Loaded, PageHeading, Table } from '../ui/page.tsx';
+import { Card, Fact, Loaded, PageHeading, ReadAt, Table } from '../ui/page.tsx';
 import { Pager } from '../ui/pager.tsx';
 import type { Route } from '../ui/route.ts';
 import { AccountLink, Amount, ForcedBadge, HoldBadge, KeyText, OffsetLink, Time, TypeText } from '../ui/values.tsx';
@@ -19,18 +20,16 @@ interface Props {
 }
 
 export function HoldView({ route }: { readonly route: Route }) {
-  const { id, partition, query } = route;
+  const { id, partition } = route;
   const hold = useJson<HoldDetails>(holdPath(id, partition), REFRESH_MS);
-  // The history starts at the placement, because the log before it may no longer be retained.
-  const search = { hold: id, partition, since: hold.value?.offset, limit: PAGE_ROWS, cursor: query.get('cursor') ?? undefined };
   return (
     <>
       <PageHeading title={id} above="Hold" />
       <Loaded resource={hold}>
         {(value) => (
           <>
-            <HoldFigures hold={value} partition={partition} />
-            <History hold={value} route={route} path={withQuery('v1/account-transactions', search)} />
+            <HoldFigures hold={value} partition={partition} readAt={hold.readAt} />
+            <History hold={value} route={route} />
           </>
         )}
       </Loaded>
@@ -49,7 +48,7 @@ function useHoldAsset({ hold: { from, to, offset }, partition }: Props): string 
   return useAssets(partition, (value ?? problem) === undefined ? [] : [[from, to]], known)(from);
 }
 
-export function HoldFigures({ hold, partition }: Props) {
+export function HoldFigures({ hold, partition, readAt }: Props & { readonly readAt: number | undefined }) {
   const { from, to, state, amount, captured, expiresAt } = hold;
   const asset = useHoldAsset({ hold, partition });
   return (
@@ -72,15 +71,26 @@ export function HoldFigures({ hold, partition }: Props) {
         </Fact>
         <Fact name={`Expiry (${useTimeZone().name})`}>{expiresAt === undefined ? 'Never' : <Time at={expiresAt} />}</Fact>
       </dl>
+      <ReadAt at={readAt} />
     </div>
   );
 }
 
-function History({ hold, route, path }: { readonly hold: HoldDetails; readonly route: Route; readonly path: string }) {
+function History({ hold, route }: { readonly hold: HoldDetails; readonly route: Route }) {
   const timeZone = useTimeZone();
-  const page = useJson<List<AccountTransaction>>(path, REFRESH_MS);
+  const position = route.query.get('cursor');
+  // The history starts at the placement, because the log before it may no longer be retained.
+  const search = { hold: hold.id, partition: route.partition, since: hold.offset, limit: PAGE_ROWS };
+  const page = useResource(
+    JSON.stringify([search, position]),
+    (signal) =>
+      readPage(position, ({ cursor, isReversed }) =>
+        getJson<List<AccountTransaction>>(withQuery('v1/account-transactions', { ...search, cursor, newestFirst: isReversed }), signal),
+      ),
+    REFRESH_MS,
+  );
   return (
-    <Card title="History">
+    <Card title="History" readAt={page.readAt}>
       <Loaded resource={page}>
         {({ items }) => (
           <div class="statement stacked">
@@ -92,7 +102,7 @@ function History({ hold, route, path }: { readonly hold: HoldDetails; readonly r
           </div>
         )}
       </Loaded>
-      <Pager route={route} parameter="cursor" next={page.value?.next} labels={['Oldest', 'Newer']} />
+      <Pager route={route} parameter="cursor" page={page.value} labels={{ first: 'Oldest', previous: 'Older', next: 'Newer' }} />
     </Card>
   );
 }

@@ -1,6 +1,6 @@
 // The groups and accounts in the report of a period. An open group holds one batch at a time, whatever its size.
 import type { ComponentChildren } from 'preact';
-import { useState } from 'preact/hooks';
+import { useLayoutEffect, useState } from 'preact/hooks';
 import { MOVEMENT_AMOUNTS } from '../../../rpc/formats/movement-columns.ts';
 import { DEPTH_MAX, levelCount } from '../../../rpc/formats/movement-groups.ts';
 import { withQuery } from '../api/http.ts';
@@ -9,6 +9,7 @@ import { useReport } from '../api/use-report.ts';
 import { AssetName } from '../ui/asset-name.tsx';
 import { counted } from '../ui/format.ts';
 import { Empty, Loaded } from '../ui/page.tsx';
+import { useRemembered } from '../ui/place.ts';
 import { linkTo } from '../ui/route.ts';
 import { Text, visibleText } from '../ui/text.tsx';
 import { Digits } from '../ui/values.tsx';
@@ -35,17 +36,19 @@ interface LevelProps {
   readonly isPrintOnly?: boolean;
 }
 
-/** The cursor of a batch, and the index of the page's first entry in it. */
-interface PageStart {
-  readonly cursor: string | undefined;
-  readonly first: number;
+/** The cursor of a batch, and the index of its first page. */
+interface BatchStart {
+  readonly cursor?: string;
+  readonly page: number;
 }
 
 /** The groups and accounts directly under a prefix. */
 export function Level(level: LevelProps) {
   const { period, asOf, prefix, indent, isPrintOnly = false } = level;
-  const [starts, setStarts] = useState<readonly PageStart[]>([]);
-  const { cursor, first = 0 } = starts.at(-1) ?? {};
+  // A cursor belongs to the offset of its report, so only the page is remembered, and its batch is found again.
+  const [page, setPage] = useRemembered(`page ${prefix}`, 0);
+  const [starts, setStarts] = useState<readonly BatchStart[]>([]);
+  const { cursor, page: firstPage = 0 } = starts.findLast((start) => start.page <= page) ?? {};
   const depth = Math.min(levelCount(prefix) + 1, DEPTH_MAX);
   const batch = useReport<List<Movement>>(
     withQuery('v1/movements', { ...period.selection, prefix, asOf, depth, cursor, limit: BATCH_ROWS }),
@@ -53,8 +56,23 @@ export function Level(level: LevelProps) {
   const { items = [], next = null } = batch.value ?? {};
   const entries = new Map<string, Movement[]>();
   for (const row of items) entries.set(row.id, [...(entries.get(row.id) ?? []), row]);
+  const first = (page - firstPage) * PAGE_ENTRIES;
   const end = first + PAGE_ENTRIES;
-  const following = end < entries.size ? { cursor, first: end } : next === null ? undefined : { cursor: next, first: 0 };
+  const endPage = firstPage + Math.ceil(entries.size / PAGE_ENTRIES);
+  const hasNext = page + 1 < endPage || next !== null;
+  useLayoutEffect(() => {
+    if (entries.size === 0 || page < endPage) return;
+    if (next === null) setPage(endPage - 1);
+    else setStarts([...starts, { cursor: next, page: endPage }]);
+  });
+  const turn = ({ currentTarget }: { readonly currentTarget: HTMLElement }, to: number): void => {
+    let top = currentTarget.closest('tr');
+    while (top?.previousElementSibling instanceof HTMLTableRowElement && indentOf(top.previousElementSibling) >= indent)
+      top = top.previousElementSibling;
+    // The row above the level stays in place while the page is replaced.
+    (top?.previousElementSibling ?? top)?.scrollIntoView({ block: 'nearest' });
+    setPage(to);
+  };
   const ofGroup = prefix !== '' && ` of “${visibleText(prefix)}”`;
   return (
     <>
@@ -81,19 +99,19 @@ export function Level(level: LevelProps) {
           </td>
         </tr>
       )}
-      {!isPrintOnly && (following !== undefined || starts.length > 0) && (
+      {!isPrintOnly && (hasNext || page > 0) && (
         // The buttons stay in place while a page loads, so that they keep the focus.
         <tr key="pages" class="screen-only">
           <td colSpan={COLUMNS.length} class="branch" style={{ '--depth': indent }}>
             <div class="filters">
-              <button type="button" aria-disabled={starts.length === 0} onClick={() => setStarts(starts.slice(0, -1))}>
+              <button type="button" aria-disabled={page === 0} onClick={(event) => page > 0 && turn(event, page - 1)}>
                 Previous
               </button>
-              <button type="button" aria-disabled={following === undefined} onClick={() => following && setStarts([...starts, following])}>
+              <button type="button" aria-disabled={!hasNext} onClick={(event) => hasNext && turn(event, page + 1)}>
                 Next
               </button>
               <span class="muted">
-                Page {starts.length + 1}
+                Page {page + 1}
                 {ofGroup}. Totals include all pages.
               </span>
             </div>
@@ -104,14 +122,19 @@ export function Level(level: LevelProps) {
   );
 }
 
+function indentOf({ cells }: HTMLTableRowElement): number {
+  return Number(cells[0]?.style.getPropertyValue('--depth'));
+}
+
 function Entry({ id, rows, level }: { readonly id: string; readonly rows: readonly Figures[]; readonly level: LevelProps }) {
-  const [isOpen, setIsOpen] = useState(false);
   const { period, prefix, indent, isPrintOnly = false } = level;
+  const isGroup = levelCount(id) > levelCount(prefix);
+  const [isOpen, setIsOpen] = useRemembered(`open ${isGroup} ${id}`, false);
   const { from, to, selection } = period;
   return (
     <>
       <AssetRows name={id} rows={rows} indent={indent} isSubtotal={isOpen} isPrintOnly={isPrintOnly}>
-        {levelCount(id) > levelCount(prefix) ? (
+        {isGroup ? (
           <button type="button" class="group" aria-expanded={isOpen} onClick={() => setIsOpen(!isOpen)}>
             <svg viewBox="0 0 16 16" aria-hidden="true" class="icon">
               <path d="m6 4 4 4-4 4" />

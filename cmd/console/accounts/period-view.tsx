@@ -1,5 +1,5 @@
 // The report of a period by value date: its selection, totals and exports. period-rows.tsx has the groups and accounts.
-import { useMemo } from 'preact/hooks';
+import { useLayoutEffect, useMemo, useRef } from 'preact/hooks';
 import { type TimeZone, wallClockAt } from '../../../rpc/formats/time-zone.ts';
 import { useIsScoped, useTimeZone } from '../api/caller.ts';
 import { withQuery } from '../api/http.ts';
@@ -10,6 +10,7 @@ import { DownloadButton } from '../ui/download.tsx';
 import { type FilterField, FilterForm } from '../ui/filter-form.tsx';
 import { timeOfDate } from '../ui/format.ts';
 import { Badge, Card, Empty, Loaded, PageHeading, Table } from '../ui/page.tsx';
+import { keepScroll } from '../ui/place.ts';
 import { linkTo, navigate, type Route } from '../ui/route.ts';
 import { ZonedTime } from '../ui/values.tsx';
 import { AssetRows, COLUMNS, type Figures, Level, type Period } from './period-rows.tsx';
@@ -97,7 +98,7 @@ function Report({ period }: { readonly period: Period }) {
         {Object.entries(EXPORTS).map(([format, label]) => (
           <DownloadButton
             label={label}
-            path={withQuery('v1/movements', { ...selection, asOf: offset, timeZone, format })}
+            source={withQuery('v1/movements', { ...selection, asOf: offset, timeZone, format })}
             file={`movements-partition-${partition}-${from}-${to}.${format}`}
           />
         ))}
@@ -105,7 +106,7 @@ function Report({ period }: { readonly period: Period }) {
     </>
   );
   return (
-    <Card title={`Movements from ${from} to ${to}`} actions={actions}>
+    <Card title={`Movements from ${from} to ${to}`} readAt={closing.readAt} actions={actions}>
       <Loaded resource={closing}>
         {(totals) =>
           Object.keys(totals.assets).length === 0 ? (
@@ -130,10 +131,15 @@ function Movements({ period, closing }: { readonly period: Period; readonly clos
     () => <Level key={omitEmpty} period={period} asOf={asOf} prefix={prefix} indent={0} />,
     [JSON.stringify(period), asOf],
   );
+  const tree = useRef<HTMLDivElement>(null);
+  useLayoutEffect(() => {
+    const content = tree.current?.querySelector('table');
+    return content?.parentElement ? keepScroll('table', { box: content.parentElement, content, initial: 0 }) : undefined;
+  }, [opening.value]);
   return (
     <Loaded resource={opening}>
       {(start) => (
-        <div class="tree">
+        <div ref={tree} class="tree">
           <Table label="Movements" columns={COLUMNS}>
             {rows}
             <AssetRows name={total} rows={totalsOf({ start, end: closing })} indent={0} isTotal>

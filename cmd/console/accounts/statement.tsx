@@ -3,6 +3,7 @@
 import type { TimeZone } from '../../../rpc/formats/time-zone.ts';
 import { useTimeZone } from '../api/caller.ts';
 import { accountPath, linksOf, type StatementLine } from '../api/ledger.ts';
+import { readPage } from '../api/paging.ts';
 import { useResource } from '../api/use-resource.ts';
 import { DownloadButton } from '../ui/download.tsx';
 import { curlCommand } from '../ui/examples.ts';
@@ -11,11 +12,14 @@ import { timeOfDate, timeText } from '../ui/format.ts';
 import { Card, Empty, Loaded, Table } from '../ui/page.tsx';
 import { Pager } from '../ui/pager.tsx';
 import { linkTo, type Route } from '../ui/route.ts';
+import { Text } from '../ui/text.tsx';
 import { AccountLink, Amount, KeyText, OffsetLink, Tags, Time, TransactionLink, TypeText } from '../ui/values.tsx';
-import { type Period, readStatement } from './history.ts';
+import { type Period, readDescribed } from './history.ts';
 
 export const REFRESH_MS = 3000;
 const PAGE_ROWS = 25;
+/** The page of the transaction and the exports have the rest of a longer description. */
+const DESCRIPTION_CHARACTERS_MAX = 200;
 const FIELDS: readonly FilterField[] = [
   { name: 'by', label: 'By', choices: { '': 'Commit time', effectiveAt: 'Value date' } },
   { name: 'from', label: 'From', isDate: true },
@@ -38,24 +42,26 @@ export function Statement({ route, asset }: { readonly route: Route; readonly as
   const { id, partition, query } = route;
   const timeZone = useTimeZone();
   const period = periodOf(route, timeZone);
-  const cursor = query.get('cursor') ?? undefined;
+  const position = query.get('cursor');
   const page = useResource(
-    JSON.stringify([period, cursor]),
-    (signal) => readStatement(period, { newestFirst: true, limit: PAGE_ROWS, cursor }, signal),
-    cursor === undefined ? REFRESH_MS : undefined,
+    JSON.stringify([period, position]),
+    (signal) =>
+      readPage(position, ({ cursor, isReversed }) => readDescribed(period, { newestFirst: !isReversed, limit: PAGE_ROWS, cursor }, signal)),
+    ({ previous }) => (previous === undefined ? REFRESH_MS : undefined),
   );
-  const retainedFrom = page.value?.retainedFrom;
+  const { retainedFrom, withData } = page.value ?? { withData: true };
   const exportPath = (format: string): string =>
     accountPath(id, '/statement', {
       ...period,
       since: retainedFrom ?? period.since,
       format,
+      withData,
       timeZone: timeZone.name === 'UTC' ? undefined : timeZone.name,
     });
   const columns = [
     'Offset',
     `${period.by === undefined ? 'Time' : 'Value date'} (${timeZone.name})`,
-    'Key',
+    'Key and description',
     'Type',
     'Counterparty',
     '>Amount',
@@ -64,15 +70,22 @@ export function Statement({ route, asset }: { readonly route: Route; readonly as
   const actions = (
     <div class="actions">
       <FilterForm fields={FIELDS} query={query} linkFor={(dates) => linkTo('accounts', { ...dates, id, partition })} />
-      <DownloadButton label="Export CSV" path={exportPath('csv')} file={`statement-${id}.csv`} />
-      <DownloadButton label="Export Excel" path={exportPath('xlsx')} file={`statement-${id}.xlsx`} />
+      <DownloadButton label="Export CSV" source={exportPath('csv')} file={`statement-${id}.csv`} />
+      <DownloadButton label="Export Excel" source={exportPath('xlsx')} file={`statement-${id}.xlsx`} />
     </div>
   );
   return (
-    <Card title="Statement" actions={actions}>
+    <Card title="Statement" readAt={page.readAt} actions={actions}>
+      {period.by === undefined && (period.since ?? period.until) !== undefined && (
+        <p class="notice neutral">
+          These dates select by commit time. For imported or backdated postings,{' '}
+          <a href={linkTo('accounts', { ...Object.fromEntries(query), id, by: 'effectiveAt', cursor: undefined })}>select by value date</a>.
+        </p>
+      )}
       {retainedFrom !== undefined && (
         <p class="notice unsure">Lines before offset {retainedFrom} are no longer retained. They are missing here and in the export.</p>
       )}
+      {!withData && <p class="notice unsure">Descriptions are missing here and in the export until all nodes are upgraded.</p>}
       <Loaded resource={page}>
         {({ items }) =>
           items.length === 0 ? (
@@ -88,20 +101,36 @@ export function Statement({ route, asset }: { readonly route: Route; readonly as
           )
         }
       </Loaded>
-      <Pager route={route} parameter="cursor" next={page.value?.next} labels={['Newest', 'Older']} />
+      <Pager route={route} parameter="cursor" page={page.value} labels={{ first: 'Newest', previous: 'Newer', next: 'Older' }} />
     </Card>
   );
 }
 
-function NoLines({ id, partition, since, until }: Period) {
+function NoLines({ id, partition, by, since, until }: Period) {
   const timeZone = useTimeZone();
+  if (since !== undefined && until !== undefined && since >= until)
+    return <Empty title="The range ends before it starts">Enter its first day, and then its last.</Empty>;
   if (since !== undefined || until !== undefined)
-    return <Empty title="No payments on these dates">Widen the range, or clear it. Dates are in {timeZone.name}.</Empty>;
+    return (
+      <Empty title={by === undefined ? 'Nothing was committed on these dates' : 'No payments with these value dates'}>
+        Widen the range, or clear it. Dates are in {timeZone.name}.
+      </Empty>
+    );
   const command = curlCommand('v1/transfers', { partition, key: 'NEW-KEY', body: { from: 'OTHER-ACCOUNT', to: id, amount: '100' } });
   return (
     <Empty title="No payments yet" command={command}>
       Transfer money from another account that has the same asset.
     </Empty>
+  );
+}
+
+function Description({ data = '', dataBase64 }: StatementLine) {
+  if (dataBase64 !== undefined) return <p class="description muted">Binary data</p>;
+  const start = data.slice(0, DESCRIPTION_CHARACTERS_MAX).replace(/\p{Surrogate}$/u, '');
+  return data === '' ? null : (
+    <p class="description">
+      <Text value={start === data ? data : `${start}…`} />
+    </p>
   );
 }
 
@@ -133,6 +162,7 @@ function Line({
       </td>
       <td class="name">
         <KeyText value={line.key} /> <Tags tags={line.tags} partition={partition} />
+        <Description {...line} />
         {link !== undefined && (
           <p class="footnote">
             {link.label} <TransactionLink to={link.to} partition={partition} />

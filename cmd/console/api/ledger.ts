@@ -12,7 +12,7 @@ export type HoldDetails = Json<sdk.AccountHoldDetails>;
 export type Totals = Json<sdk.AccountTotals>;
 export type Movement = Json<sdk.AccountMovement>;
 export type TreeItem = Json<sdk.AccountTree['children'][number]>;
-export type StatementLine = Json<Omit<sdk.AccountStatementLine, keyof Keys>> & Keys;
+export type StatementLine = Json<Omit<sdk.AccountStatementLine, keyof Keys | 'data'>> & Bytes<'data'> & Keys;
 export type AccountTransaction = Json<Omit<sdk.AccountTransaction, keyof Keys | 'data' | 'reversedBy'>> &
   Bytes<'data'> &
   Keys & { readonly reversedBy?: TransactionRef };
@@ -45,7 +45,7 @@ export type Delta = Bytes<'put' | 'value' | 'delete' | 'record'>;
 export type Transaction = Json<Omit<sdk.CommittedTransaction, keyof Keys | 'data' | 'header' | 'locks' | 'deltas' | 'index' | 'term'>> &
   Bytes<'data'> &
   Keys & {
-    readonly declined?: { readonly exactReason?: sdk.AccountDeclineReason };
+    readonly declined?: { readonly exactReason?: sdk.AccountDeclineReason } & Partial<Record<'from' | 'to' | 'amount', string | undefined>>;
     /** Absent, like `locks`, if it is hidden from a scoped user. */
     readonly header?: number;
     readonly locks?: readonly (Bytes<'name'> & { readonly mode: string })[];

@@ -24,6 +24,6 @@ export function restoreView(): void {
 }
 
 /** The gateway writes these into the page, because a user who is refused needs them too. */
-export function signInSettings(): { readonly acceptsTokens: boolean; readonly signOutUrl?: string } {
-  return JSON.parse(decodeURIComponent(document.body.dataset.signIn ?? '{"acceptsTokens":true}'));
+export function gatewaySettings(): { readonly acceptsTokens: boolean; readonly signOutUrl?: string; readonly isDrill?: true } {
+  return JSON.parse(decodeURIComponent(document.body.dataset.settings ?? '{"acceptsTokens":true}'));
 }

@@ -1,5 +1,6 @@
 // Loads data for a component: cancels obsolete requests, retries transient failures, and optionally refreshes.
-import { useEffect, useState } from 'preact/hooks';
+import { createContext } from 'preact';
+import { useContext, useEffect, useState } from 'preact/hooks';
 import { getJson, isTransient, type ProblemDocument, problemOf } from './http.ts';
 
 /** The delay before a retry doubles between these bounds. */
@@ -7,10 +8,15 @@ const RETRY_MS = { min: 500, max: 5000 };
 /** The pause before the refresh of a scan is a multiple of the last request's duration, to bound the load. */
 const SCAN_REFRESH = { minMs: 3000, durations: 100 };
 
+/** The `visit` of the route. */
+export const VisitContext = createContext(0);
+
 /** `value` and `problem` are absent during the first load. A failed refresh keeps the last `value`. */
 export interface Resource<T> {
   readonly value?: T | undefined;
   readonly problem?: ProblemDocument | undefined;
+  /** When `value` was requested, in milliseconds since 1970 by the browser's clock. */
+  readonly readAt?: number | undefined;
   /** Set for a past report. */
   readonly run?: ReportRun | undefined;
 }
@@ -28,8 +34,8 @@ export function retryDelayMs(failures: number): number {
 }
 
 /**
- * Calls `load` whenever `key` changes. `refreshMs` is the pause between loads, or a function of the last value that
- * returns `undefined` once that value is final. A hidden tab does not refresh.
+ * Calls `load` whenever `key` changes, and on every visit. `refreshMs` is the pause between loads, or a function of the
+ * last value that returns `undefined` to stop. A hidden tab does not refresh.
  */
 export function useResource<T>(
   key: string,
@@ -37,6 +43,7 @@ export function useResource<T>(
   refreshMs?: number | ((value: T) => number | undefined),
 ): Resource<T> {
   const [state, setState] = useState<Resource<T> & { readonly key: string }>({ key });
+  const visit = useContext(VisitContext);
   useEffect(() => {
     const abort = new AbortController();
     let timer: number | undefined;
@@ -46,15 +53,16 @@ export function useResource<T>(
     };
     const run = async (): Promise<void> => {
       try {
+        const readAt = Date.now();
         const value = await load(abort.signal);
         if (abort.signal.aborted) return;
         failures = 0;
-        setState({ key, value });
+        setState({ key, value, readAt });
         schedule(typeof refreshMs === 'function' ? refreshMs(value) : refreshMs);
       } catch (error) {
         if (abort.signal.aborted) return;
         const problem = problemOf(error);
-        setState((last) => ({ key, value: last.key === key ? last.value : undefined, problem }));
+        setState((last) => ({ ...(last.key === key && last), key, problem }));
         if (isTransient(problem)) schedule(retryDelayMs(failures++));
       }
     };
@@ -63,7 +71,7 @@ export function useResource<T>(
       abort.abort();
       clearTimeout(timer);
     };
-  }, [key]);
+  }, [key, visit]);
   return state.key === key ? state : {};
 }
 
@@ -73,7 +81,7 @@ export function useJson<T>(path: string, refreshMs?: number): Resource<T> {
 
 /** For a read whose cost grows with the partition, such as totals. */
 export function useScan<T>(path: string, shouldRefresh: (value: T) => boolean, load = getJson<T>): Resource<T> {
-  const { value, problem } = useResource(
+  const { value, ...rest } = useResource(
     path,
     async (signal) => {
       const startMs = performance.now();
@@ -81,5 +89,5 @@ export function useScan<T>(path: string, shouldRefresh: (value: T) => boolean, l
     },
     ({ body, durationMs }) => (shouldRefresh(body) ? Math.max(SCAN_REFRESH.minMs, SCAN_REFRESH.durations * durationMs) : undefined),
   );
-  return { value: value?.body, problem };
+  return { ...rest, value: value?.body };
 }

@@ -2,7 +2,7 @@
 import { useEffect, useState } from 'preact/hooks';
 import type { Caller } from './caller.ts';
 import { ABORT_GRACE_MS, isRefusal, type ProblemDocument, problemOf, REFUSED_EVENT, readProblem, send } from './http.ts';
-import { saveView, signInSettings, storedToken, storeToken } from './session.ts';
+import { gatewaySettings, saveView, storedToken, storeToken } from './session.ts';
 
 /** Tabs share a proxy's cookie, so the user can change without any request being refused. */
 const CHECK_MS = 3_000;
@@ -50,7 +50,7 @@ export function useSession() {
     setSession({ state: 'signing-out' });
     storeToken(null);
     const next = await readSession();
-    const { signOutUrl } = signInSettings();
+    const { signOutUrl } = gatewaySettings();
     if (next.state === 'anonymous' || signOutUrl === undefined) setSession(next);
     else setTimeout(() => location.replace(signOutUrl), ABORT_GRACE_MS);
   };
@@ -60,7 +60,7 @@ export function useSession() {
 /** Reloads the page, so that the proxy starts its sign-in. */
 export async function signInAgain({ problem }: Refusal): Promise<void> {
   saveView();
-  const { signOutUrl } = signInSettings();
+  const { signOutUrl } = gatewaySettings();
   // A proxy passes an expired token for as long as its cookie is valid, so the cookie must be removed first.
   if (!isFromProxy(problem) && signOutUrl !== undefined) {
     if (new URL(signOutUrl, location.href).origin !== location.origin) return location.assign(signOutUrl);

@@ -2,16 +2,20 @@
 
 import type { ClusterActivity, ClusterStatus } from '@ledgerline/client';
 import { useEffect, useMemo, useRef } from 'preact/hooks';
+import type { TimeZone } from '../../../rpc/formats/time-zone.ts';
 import { archiveProgressOf } from '../../shared/status/archive-status.ts';
 import { pendingFeatures } from '../../shared/status/pending-upgrade.ts';
 import { timeAmount } from '../../shared/units.ts';
 import { drawTimeline, type Timeline } from '../../timeline/timeline.ts';
-import { type TimelineData, wallClockText } from '../../timeline/timeline-data.ts';
+import type { TimelineData } from '../../timeline/timeline-data.ts';
+import { useTimeZone } from '../api/caller.ts';
 import { withQuery } from '../api/http.ts';
 import { type Resource, useResource } from '../api/use-resource.ts';
-import { Badge, Card, Empty, Fact, Loaded, PageHeading, ProblemNotice } from '../ui/page.tsx';
+import { timeText } from '../ui/format.ts';
+import { Badge, Card, Empty, Fact, Loaded, PageHeading, ProblemNotice, ReadAt } from '../ui/page.tsx';
 import { linkTo, navigate, type Route } from '../ui/route.ts';
 import { Text } from '../ui/text.tsx';
+import { ZonedTime } from '../ui/values.tsx';
 import { ClientsCard, count, NodesCard, PartitionsCard } from './cluster-tables.tsx';
 import type { PartitionStatus } from './health.ts';
 import { EMPTY_HISTORY, type History, WINDOW_MS, withPoll } from './history.ts';
@@ -37,7 +41,9 @@ export function ClusterView({ cluster, route }: { readonly cluster: ClusterState
   const isCurrent = cluster.health.level !== 'unknown';
   return (
     <>
-      <PageHeading title="Cluster" />
+      <PageHeading title="Cluster">
+        <ReadAt at={cluster.sample?.at} />
+      </PageHeading>
       <ProblemNotice problem={cluster.problem} />
       <Overview cluster={cluster} partition={isCurrent ? partition : undefined} data={isCurrent && !activity.problem ? data : undefined} />
       {status !== undefined && partition !== undefined && (
@@ -45,6 +51,7 @@ export function ClusterView({ cluster, route }: { readonly cluster: ClusterState
           {isCurrent && status.partitions.length > 1 && <PartitionsCard status={status} selected={number} />}
           <Card
             title={status.partitions.length > 1 ? `Timeline of partition ${number}` : 'Timeline'}
+            readAt={activity.readAt}
             actions={<Period minutes={minutes} partition={number} />}
           >
             <Loaded resource={{ value: history, problem: cluster.problem === undefined ? activity.problem : undefined }}>
@@ -100,7 +107,9 @@ function Overview({ cluster: { health, sample }, partition, data }: OverviewProp
           <Badge tone={HEALTH_TONES[health.level]}>{LEVEL_NAMES[health.level]}</Badge>
         </div>
         {health.level === 'unknown' && sample !== undefined && (
-          <p class="muted">The last status arrived at {wallClockText(sample.at / 1000)}.</p>
+          <p class="muted">
+            The last status arrived at <ZonedTime at={sample.at} />.
+          </p>
         )}
         {health.problems.length > 0 && (
           <ul>
@@ -158,22 +167,29 @@ function Period({ minutes, partition }: { readonly minutes: number; readonly par
   );
 }
 
+/** `14:05:09`. */
+function clockText(timeMs: number, timeZone: TimeZone): string {
+  return timeText(timeMs, timeZone).slice(11);
+}
+
 function TimelineBody({ data, events }: { readonly data: TimelineData | undefined; readonly events: readonly ClusterEvent[] }) {
+  const timeZone = useTimeZone();
   if (data === undefined || data.lanes.length === 0)
     return <Empty title="No node reports its activity">The timeline needs running nodes of version 0.2.0 or later.</Empty>;
   return (
     <div class="card-body">
       <LiveTimeline data={data} />
       <p class="muted timeline-help">
-        Drag across a chart to zoom in, and double-click to zoom out. The charts cover all partitions, and show the slowest node's latency.
+        Times are in {timeZone.name}. Drag across a chart to zoom in, and double-click to zoom out. The charts cover all partitions, and
+        show the slowest node's latency.
       </p>
       <details class="events">
         <summary>Elections, starts and outages ({events.length})</summary>
         {events.length === 0 && <p class="muted">None in the last five minutes.</p>}
         <ol>
-          {events.slice(0, EVENTS_MAX).map(({ at, text }) => (
+          {events.slice(0, EVENTS_MAX).map(({ at, isEarlier, text }) => (
             <li>
-              <span class="muted">{wallClockText(at / 1000)}</span> {text}
+              <span class="muted">{`${isEarlier ? 'Before ' : ''}${clockText(at, timeZone)} ${timeZone.name}`}</span> {text}
             </li>
           ))}
         </ol>
@@ -184,11 +200,15 @@ function TimelineBody({ data, events }: { readonly data: TimelineData | undefine
 
 function LiveTimeline({ data }: { readonly data: TimelineData }) {
   const root = useRef<HTMLDivElement>(null);
+  const timeZone = useTimeZone();
   const timeline = useRef<Timeline | undefined>(undefined);
   useEffect(() => {
     if (timeline.current !== undefined) timeline.current.update(data);
     else if (root.current !== null)
-      timeline.current = drawTimeline(root.current, data, { timeText: wallClockText, failedLabel: 'Refused' });
+      timeline.current = drawTimeline(root.current, data, {
+        timeText: (seconds) => clockText(seconds * 1000, timeZone),
+        failedLabel: 'Refused',
+      });
   }, [data]);
   useEffect(() => () => timeline.current?.close(), []);
   const peak = Math.max(0, ...data.series.acknowledgedPerSecond.map((rate) => rate ?? 0));

@@ -7,6 +7,8 @@ import { type History, type NodeRun, WINDOW_MS } from './history.ts';
 export interface ClusterEvent {
   /** Milliseconds since 1970. */
   readonly at: number;
+  /** The event began at an unknown time before `at`. */
+  readonly isEarlier?: boolean;
   readonly text: string;
 }
 
@@ -81,9 +83,10 @@ export function eventsOf(history: History, partition: number): ClusterEvent[] {
       .filter((change) => change.partition === partition && change.role === 'leader')
       .map(({ at, term }) => ({ at: at + skewMs, text: `${id} was elected leader in term ${term}` })),
   ]);
-  const outages = history.outages.map(({ id, from, to }) => ({
-    at: from,
-    text: to === history.at ? `${id} is not responding` : `${id} did not respond for ${Math.max(1, Math.round((to - from) / 1000))} s`,
-  }));
+  const outages = history.outages.map(({ id, from, to, isStartKnown, end }) => {
+    const duration = `for ${isStartKnown && end === 'known' ? '' : 'at least '}${Math.max(1, Math.round((to - from) / 1000))} s`;
+    const text = end === 'pending' && to === history.at ? `${id} is not responding, ${duration}` : `${id} did not respond ${duration}`;
+    return { at: from, isEarlier: !isStartKnown, text };
+  });
   return [...events.filter(({ at }) => at >= history.at - WINDOW_MS), ...outages].sort((left, right) => right.at - left.at);
 }

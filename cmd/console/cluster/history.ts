@@ -21,6 +21,10 @@ export interface Outage {
   readonly id: string;
   readonly from: number;
   readonly to: number;
+  /** False if the node was already silent when the page started or resumed polling. */
+  readonly isStartKnown: boolean;
+  /** `pending` until the node responds. `unknown` if it returned while the page did not poll. */
+  readonly end: 'pending' | 'known' | 'unknown';
 }
 
 export interface History {
@@ -98,18 +102,23 @@ function outagesAfter(history: History, { unreachable, sentAt, receivedAt }: Pol
   const silent = new Set([...unreachable, ...history.responding.map(({ id }) => id)]);
   for (const { id } of current) silent.delete(id);
   const outages = [...history.outages];
-  const extend = (id: string, to: number): void => {
-    const open = outages.findIndex((outage) => isContinuous && outage.id === id && outage.to === history.at);
-    const from = outages[open]?.from ?? (isContinuous ? history.at : sentAt);
-    if (to > from) outages[open === -1 ? outages.length : open] = { id, from, to };
+  // An outage stays one until its node responds, even across polls that failed or had an outdated status.
+  const pendingOf = (id: string): number => outages.findIndex((outage) => outage.id === id && outage.end === 'pending');
+  const extend = (id: string, change: Pick<Outage, 'to' | 'end'>): void => {
+    const at = pendingOf(id);
+    const isStartKnown = isContinuous && history.responding.some((node) => node.id === id);
+    const outage = outages[at] ?? { id, from: isStartKnown ? history.at : sentAt, isStartKnown };
+    outages[at === -1 ? outages.length : at] = { ...outage, ...change };
   };
-  for (const id of silent) extend(id, receivedAt);
-  // The outage of a restarted node lasts until it has taken a role.
+  for (const id of silent) extend(id, { to: receivedAt, end: 'pending' });
   for (const { id, startedAt, roleChanges, skewMs } of current) {
-    const wasAway = !history.responding.some((node) => node.id === id && node.startedAt === startedAt);
-    const isKnown = [...history.runs, ...history.outages].some((one) => one.id === id);
-    const backAt = (roleChanges[0]?.at ?? startedAt) + skewMs;
-    if (isContinuous && wasAway && isKnown && backAt > history.at) extend(id, Math.min(backAt, receivedAt - 1));
+    // The outage of a restarted node lasts until it has taken a role.
+    const backAt = Math.min((roleChanges[0]?.at ?? startedAt) + skewMs, receivedAt);
+    const pending = outages[pendingOf(id)];
+    const hasRestarted = history.responding.some((node) => node.id === id && node.startedAt !== startedAt);
+    if (pending !== undefined)
+      extend(id, { to: Math.max(pending.to, backAt), end: isContinuous || backAt > pending.to ? 'known' : 'unknown' });
+    else if (isContinuous && hasRestarted && backAt > history.at) extend(id, { to: backAt, end: 'known' });
   }
   return outages;
 }

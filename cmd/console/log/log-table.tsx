@@ -5,20 +5,21 @@ import { useIsScoped, useTimeZone } from '../api/caller.ts';
 import type { ProblemDocument } from '../api/http.ts';
 import type { Transaction } from '../api/ledger.ts';
 import { type AssetOf, useAssets } from '../api/use-assets.ts';
-import { DeclineText, GRANT_CHANGES, type Outcome, verdictOf } from '../transactions/verdict.tsx';
+import { DeclineText, GRANT_CHANGES } from '../transactions/explanation.tsx';
+import { connectedGroups, type Movement, paidAmount } from '../transactions/paid-amount.ts';
+import { attemptOf, type Outcome, verdictOf } from '../transactions/verdict.tsx';
 import { firstPayment } from '../ui/examples.ts';
 import { counted, countText } from '../ui/format.ts';
 import { Badge, Empty, Loaded, Table } from '../ui/page.tsx';
 import { Text } from '../ui/text.tsx';
 import { AccountLink, Amount, ForcedBadge, KeyText, OffsetLink, Tags, Time, TypeText } from '../ui/values.tsx';
-import { connectedGroups, type Movement, paidAmount } from './paid-amount.ts';
 import { LOOKBACK } from './use-log.ts';
 
 const PREVIEW_CHARACTERS = 60;
 /** The accounts that are read for one row, so that a large transaction does not delay the amounts of the others. */
 const ASSET_LOOKUPS_MAX = 8;
 
-export type LogRow = Outcome & Pick<Transaction, 'timestamp' | 'key' | 'type' | 'balances' | 'deltas' | 'data' | 'assets' | 'tags'>;
+export type LogRow = Outcome & Pick<Transaction, 'timestamp' | 'key' | 'type' | 'balances' | 'assets' | 'tags'>;
 
 interface Props {
   readonly log: { readonly rows: readonly LogRow[] | undefined; readonly problem?: ProblemDocument | undefined };
@@ -67,7 +68,9 @@ function NoTransactions({ partition }: Pick<Props, 'partition'>) {
 }
 
 /** The legs, or else the holds that end in the same state as the first, which the verdict names. */
-function movementsOf({ legs = [], holds = [], attempted }: LogRow): readonly Movement[] {
+function movementsOf(row: LogRow): readonly Movement[] {
+  const { legs = [], holds = [] } = row;
+  const attempted = attemptOf(row);
   if (attempted !== undefined) return [attempted];
   if (legs.length > 0) return legs;
   const latest = [...new Map(holds.map((hold) => [hold.id, hold])).values()];
@@ -117,14 +120,18 @@ function Row({ transaction, assetOf }: { readonly transaction: LogRow; readonly 
 
 function Summary({ transaction, movement }: { readonly transaction: LogRow; readonly movement: Movement | undefined }) {
   const { partition, declined, legs = [], holds = [], created = [], balances = {}, deltas = [], data = '' } = transaction;
-  if (declined !== undefined) return <DeclineText declined={declined} partition={partition} />;
   const others = (legs.length || holds.length) - 1;
-  if (movement !== undefined)
+  if (movement !== undefined || declined !== undefined)
     return (
       <>
-        <AccountLink id={movement.from} partition={partition} /> <span class="muted">→</span>{' '}
-        <AccountLink id={movement.to} partition={partition} />
-        {others > 0 && <span class="muted"> and {counted(others, legs.length > 0 ? 'more leg' : 'more hold')}</span>}
+        {movement !== undefined && (
+          <div>
+            <AccountLink id={movement.from} partition={partition} /> <span class="muted">→</span>{' '}
+            <AccountLink id={movement.to} partition={partition} />
+            {others > 0 && <span class="muted"> and {counted(others, legs.length > 0 ? 'more leg' : 'more hold')}</span>}
+          </div>
+        )}
+        {declined !== undefined && <DeclineText declined={declined} partition={partition} />}
       </>
     );
   if (transaction.closedBefore !== undefined)

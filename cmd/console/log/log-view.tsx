@@ -4,7 +4,7 @@ import { useIsScoped } from '../api/caller.ts';
 import { withQuery } from '../api/http.ts';
 import { type FilterField, FilterForm } from '../ui/filter-form.tsx';
 import { countText } from '../ui/format.ts';
-import { Badge, Empty, PageHeading } from '../ui/page.tsx';
+import { Badge, Empty, PageHeading, ReadAt } from '../ui/page.tsx';
 import { linkTo, type Route } from '../ui/route.ts';
 import { LogTable } from './log-table.tsx';
 import { LOOKBACK, type Log, useLog } from './use-log.ts';
@@ -20,7 +20,13 @@ const FIELDS: readonly FilterField[] = [
   { name: 'header', label: 'Header' },
 ];
 
-export function LogView({ route: { partition, query }, committed }: { readonly route: Route; readonly committed: number | undefined }) {
+export function LogView({
+  route: { partition, query, visit },
+  committed,
+}: {
+  readonly route: Route;
+  readonly committed: number | undefined;
+}) {
   const isScoped = useIsScoped();
   const fields = isScoped ? SCOPED_FIELDS : FIELDS;
   const values = Object.fromEntries(fields.map(({ name }) => [name, query.getAll(name)]));
@@ -29,10 +35,9 @@ export function LogView({ route: { partition, query }, committed }: { readonly r
     .getAll('type')
     .flatMap((name) => (/^[a-z]{1,16}$/.test(name) ? [name, `ledgerline.account.${name}`, `ledgerline.${name}`] : name));
   const filter = withQuery('', values);
-  // A new filter or partition ends the pause.
-  const stream = `${partition}${filter}`;
-  const [pausedStream, setPausedStream] = useState<string>();
-  const isPaused = pausedStream === stream;
+  // Apply ends the pause.
+  const [pausedVisit, setPausedVisit] = useState<number>();
+  const isPaused = pausedVisit === visit;
   const log = useLog({ partition, committed, filter: { ...values, type }, rowsMax: ROWS_MAX, isPaused });
   const selection = filter !== '' ? 'match' : isScoped ? 'your grant covers' : undefined;
   const noMatch = (
@@ -45,8 +50,9 @@ export function LogView({ route: { partition, query }, committed }: { readonly r
     <>
       <PageHeading title="Log">
         <span role="status">{isPaused ? <Badge tone="neutral">Paused</Badge> : <StreamBadge {...log} />}</span>
+        <ReadAt at={log.readAt} />
         <div class="actions">
-          <button type="button" onClick={() => setPausedStream(isPaused ? undefined : stream)}>
+          <button type="button" onClick={() => setPausedVisit(isPaused ? undefined : visit)}>
             {isPaused ? 'Resume' : 'Pause'}
           </button>
         </div>

@@ -1,10 +1,10 @@
 // Follows the end of a partition's log, and resumes after a failure or a pause. Memory and rendering are bounded at any
 // rate of transactions: only the newest events are kept, and they are parsed only when they are displayed.
-import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
+import { useContext, useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { useIsScoped } from '../api/caller.ts';
 import { ApiError, isTransient, type Parameters, type ProblemDocument, problemOf, request, withQuery } from '../api/http.ts';
 import type { Transaction } from '../api/ledger.ts';
-import { retryDelayMs } from '../api/use-resource.ts';
+import { retryDelayMs, VisitContext } from '../api/use-resource.ts';
 
 const RENDER_INTERVAL_MS = 400;
 /**
@@ -26,6 +26,8 @@ export interface Log {
   /** Newest first. `undefined` until the stream has started. */
   readonly rows: readonly Transaction[] | undefined;
   readonly problem: ProblemDocument | undefined;
+  /** When the stream last delivered anything, which can be a heartbeat. */
+  readonly readAt: number | undefined;
 }
 
 /** The state of one filter's stream, which outlives its connections. */
@@ -38,7 +40,8 @@ interface Feed {
   lastEventId: string | undefined;
   /** The first retained offset, once the gateway has reported it. */
   firstOffset: number;
-  isConnected: boolean;
+  /** Set once the stream has started. */
+  readAt: number | undefined;
   problem: ProblemDocument | undefined;
 }
 
@@ -54,7 +57,11 @@ export function useLog(options: LogOptions): Log {
   if ((options.committed ?? seen.committed) < seen.committed) seen.replacements++;
   seen.committed = options.committed ?? seen.committed;
   const isScoped = useIsScoped();
-  const feed = useMemo(() => newFeed(options, { isScoped }), [withQuery(String(options.partition), options.filter), seen.replacements]);
+  const visit = useContext(VisitContext);
+  const feed = useMemo(
+    () => newFeed(options, { isScoped }),
+    [withQuery(String(options.partition), options.filter), seen.replacements, visit],
+  );
   feed.options = options;
   const [, setRendered] = useState(feed.log);
   // A browser has six connections to a host, so hidden tabs must not keep theirs.
@@ -73,16 +80,16 @@ export function useLog(options: LogOptions): Log {
 }
 
 function newFeed(options: LogOptions, { isScoped }: Pick<Feed, 'isScoped'>): Feed {
-  const log = { rows: undefined, problem: undefined };
-  return { options, isScoped, log, pending: [], lastEventId: undefined, firstOffset: 1, isConnected: false, problem: undefined };
+  const log = { rows: undefined, problem: undefined, readAt: undefined };
+  return { options, isScoped, log, pending: [], lastEventId: undefined, firstOffset: 1, readAt: undefined, problem: undefined };
 }
 
 function flush(feed: Feed): Log {
-  const { log, pending, problem } = feed;
-  const hasRows = pending.length > 0 || (log.rows === undefined && feed.isConnected);
-  if (!hasRows && problem === log.problem) return log;
+  const { log, pending, problem, readAt } = feed;
+  const hasRows = pending.length > 0 || (log.rows === undefined && readAt !== undefined);
+  if (!hasRows && problem === log.problem && readAt === log.readAt) return log;
   const added = pending.splice(0).map((data): Transaction => JSON.parse(data));
-  feed.log = { problem, rows: hasRows ? [...added.reverse(), ...(log.rows ?? [])].slice(0, feed.options.rowsMax) : log.rows };
+  feed.log = { problem, readAt, rows: hasRows ? [...added.reverse(), ...(log.rows ?? [])].slice(0, feed.options.rowsMax) : log.rows };
   return feed.log;
 }
 
@@ -99,6 +106,7 @@ async function follow(feed: Feed, signal: AbortSignal): Promise<void> {
           feed.lastEventId = id ?? feed.lastEventId;
           failures = 0;
         }
+        feed.readAt = Date.now();
         feed.pending = feed.pending.slice(-feed.options.rowsMax);
       }
     } catch (error) {
@@ -124,11 +132,11 @@ async function connect(feed: Feed, signal: AbortSignal): Promise<Response> {
   const lastEventId = isFarBehind ? undefined : feed.lastEventId;
   const from = Math.max(feed.firstOffset, committed + 1 - (isFiltered ? LOOKBACK : rowsMax));
   // A scoped user may be unable to look up the asset of either account.
-  const path = withQuery('v1/log/events', { partition, from, ...filter, assets: feed.isScoped || undefined });
+  const path = withQuery('v1/log/events', { partition, from, ...filter, declined: true, assets: feed.isScoped || undefined });
   const response = await request(path, signal, lastEventId === undefined ? {} : { 'Last-Event-ID': lastEventId });
   // Rows from before a skip would hide the gap.
   if (lastEventId === undefined) Object.assign(feed, { lastEventId, pending: [], log: { ...feed.log, rows: undefined } });
-  feed.isConnected = true;
+  feed.readAt = Date.now();
   feed.problem = undefined;
   return response;
 }

@@ -34,7 +34,7 @@ function LatestTransactions({ route: { partition }, committed }: Props) {
     </a>
   );
   return (
-    <Card title="Latest transactions" actions={all}>
+    <Card title="Latest transactions" readAt={log.readAt} actions={all}>
       <LogTable log={log} partition={partition} />
     </Card>
   );

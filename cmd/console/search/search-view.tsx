@@ -2,11 +2,12 @@
 import { HoldFigures } from '../accounts/hold-view.tsx';
 import { useIsScoped } from '../api/caller.ts';
 import { isTransient } from '../api/http.ts';
-import { useResource } from '../api/use-resource.ts';
+import { type Resource, useResource } from '../api/use-resource.ts';
 import { LogTable } from '../log/log-table.tsx';
+import { Explanation } from '../transactions/explanation.tsx';
 import { asLogged } from '../transactions/read-transaction.ts';
 import { TransactionCard } from '../transactions/transaction-card.tsx';
-import { Explanation, Verdict, verdictOf } from '../transactions/verdict.tsx';
+import { hasOpenHold, Verdict, verdictOf } from '../transactions/verdict.tsx';
 import { Card, PageHeading, ProblemNotice, Table } from '../ui/page.tsx';
 import { Pager } from '../ui/pager.tsx';
 import { linkTo, type Route } from '../ui/route.ts';
@@ -19,17 +20,26 @@ import {
   findSimilarAccounts,
   findTagged,
   findTransactions,
+  otherSpellings,
   type Search,
   type TagMatches,
+  type TransactionFindings,
   type TransactionMatch,
 } from './search.ts';
 
-/** The search repeats at this interval until the key has an outcome. */
+/** The search repeats at this interval until the key has a final outcome. */
 const REPEAT_MS = 2000;
+const KEY_ABSENT = 'No transaction has this idempotency key so far. One that is in flight can still commit.';
 const REFUSED = {
   title: 'Outside your grant',
   text: 'A lookup of this idempotency key was refused, so a payment with this key may have been made.',
 };
+
+interface Read {
+  readonly readAt: number | undefined;
+}
+
+type Where = (partition: number) => string;
 
 export function SearchView({ text, partitions, route }: Pick<Search, 'text' | 'partitions'> & { readonly route: Route }) {
   const key = `${partitions} ${text}`;
@@ -38,69 +48,73 @@ export function SearchView({ text, partitions, route }: Pick<Search, 'text' | 'p
   const transactions = useResource(
     key,
     (signal) => findTransactions({ ...search, signal }),
-    (found) => (hasKey(found) ? retryMs(found) : repeatMs(found)),
-  ).value;
+    (found) => (isSettled(found) ? retryMs(found) : repeatMs(found)),
+  );
   // This can be slow after a restart, so the verdict does not wait for it, and only a failure repeats it.
-  const accounts = useResource(key, (signal) => findAccounts({ ...search, signal }), retryMs).value;
-  const tagged = useResource(`${key} ${route.query}`, (signal) => findTagged({ ...search, signal }, route.query), repeatMs).value;
-  const holds = useResource(key, (signal) => findHolds({ ...search, signal }), repeatMs).value;
-  const where = (partition: number): string => (partitions.length > 1 ? ` in partition ${partition}` : '');
-  const count = [transactions, holds, tagged, accounts].reduce((sum, found) => sum + (found?.matches.length ?? 0), 0);
-  const isComplete = holds !== undefined && tagged !== undefined && accounts !== undefined;
-  const problem = transactions?.problem ?? holds?.problem ?? tagged?.problem ?? accounts?.problem;
-  const isKeyAbsent = transactions !== undefined && transactions.problem === undefined && !hasKey(transactions);
-  const isNotFound = isKeyAbsent && count === 0 && isComplete && problem === undefined;
-  const isRefused = transactions?.hasRefusal === true;
-  const [byKey = [], byOffset = []] = ['key', 'offset'].map((kind) => transactions?.matches.filter(({ by }) => by === kind));
-  const noMatchTitle = isRefused ? REFUSED.title : 'Not found';
+  const accounts = useResource(key, (signal) => findAccounts({ ...search, signal }), retryMs);
+  const tagged = useResource(`${key} ${route.query}`, (signal) => findTagged({ ...search, signal }, route.query), repeatMs);
+  const holds = useResource(key, (signal) => findHolds({ ...search, signal }), repeatMs);
+  const where: Where = (partition) => (partitions.length > 1 ? ` in partition ${partition}` : '');
+  const findings = [transactions, holds, tagged, accounts].map(({ value }) => value);
+  const count = findings.reduce((sum, found) => sum + (found?.matches.length ?? 0), 0);
+  const problem = findings.find((found) => found?.problem !== undefined)?.problem;
+  const [byKey = [], byOffset = []] = ['key', 'offset'].map((kind) => transactions.value?.matches.filter(({ by }) => by === kind));
+  const isKeyAbsent = transactions.value !== undefined && transactions.value.problem === undefined && byKey.length === 0;
+  const isUnmatched = isKeyAbsent && !findings.includes(undefined) && count === byOffset.length;
+  // These are only suggestions, so their failure is not reported.
+  const similar = useResource(`${key} ${isUnmatched}`, async (signal) =>
+    isUnmatched ? (await findSimilarAccounts({ ...search, signal })).matches : [],
+  );
+  const hasMatch = count > 0 || Boolean(similar.value?.length);
+  const isNotFound = isUnmatched && !hasMatch && similar.value !== undefined && problem === undefined;
+  const isRefused = transactions.value?.hasRefusal === true;
+  const { readAt } = transactions;
   return (
     <>
       <PageHeading title={text} above="Search results" />
       <p class="visually-hidden" role="status">
-        {isNotFound ? noMatchTitle : byKey.map(({ outcome }) => verdictOf(outcome).title).join(', ')}
+        {isNotFound ? (isRefused ? REFUSED.title : 'Not found') : byKey.map(({ outcome }) => verdictOf(outcome).title).join(', ')}
       </p>
       <ProblemNotice problem={problem} />
-      {isNotFound && (isRefused ? <Refused /> : <NotFound />)}
-      {/* A match of another kind must not be mistaken for the outcome of a key with the same text. */}
-      {isKeyAbsent && (count > 0 || problem !== undefined) && (
-        <p class="match">{isRefused ? REFUSED.text : 'No transaction has this idempotency key so far.'}</p>
-      )}
-      {byKey.map((match) => (
-        <div key={`${match.outcome.partition} ${match.outcome.offset}`}>
-          {(transactions?.matches.length !== 1 || partitions.length > 1) && (
-            <p class="match">
-              <strong>The transaction with this idempotency key{where(match.outcome.partition)}</strong>
-            </p>
-          )}
-          <Match {...match} />
-        </div>
+      {isUnmatched && <Spellings text={text} />}
+      {isNotFound && (isRefused ? <Refused readAt={readAt} /> : <NotFound readAt={readAt} />)}
+      <KeyMatches transactions={transactions} isLabelled={byOffset.length > 0 || byKey.length > 1 || partitions.length > 1} where={where} />
+      {accounts.value?.matches.map((matches) => (
+        <Accounts title={`Accounts${where(matches.partition)}`} matches={matches} readAt={accounts.readAt} />
       ))}
+      {similar.value?.map((matches) => (
+        <Accounts title={`Accounts with a similar id${where(matches.partition)}`} matches={matches} readAt={similar.readAt} />
+      ))}
+      {/* A match of another kind must not be mistaken for the outcome of a key with the same text. */}
+      {isKeyAbsent && (hasMatch || problem !== undefined) && <p class="match">{isRefused ? REFUSED.text : KEY_ABSENT}</p>}
       {byOffset.map(({ outcome }) => (
         <OffsetMatch key={outcome.partition} outcome={outcome} where={where(outcome.partition)} />
       ))}
-      {holds?.matches.map((hold) => (
+      {holds.value?.matches.map((hold) => (
         <div key={`${hold.partition} ${hold.id}`}>
           <p class="match">
             <strong>The hold with this id{where(hold.partition)}</strong>, placed at offset {hold.offset}. See the history of{' '}
             <HoldLink id={hold.id} partition={hold.partition} />.
           </p>
-          <HoldFigures hold={hold} partition={hold.partition} />
+          <HoldFigures hold={hold} partition={hold.partition} readAt={holds.readAt} />
         </div>
       ))}
-      {tagged?.matches.map((matches) => (
-        <Tagged key={matches.parameter} title={`Transactions with this tag${where(matches.partition)}`} matches={matches} route={route} />
+      {tagged.value?.matches.map((matches) => (
+        <Tagged key={matches.parameter} where={where} matches={matches} route={route} readAt={tagged.readAt} />
       ))}
-      {accounts?.matches.map((matches) => (
-        <Accounts title={`Accounts${where(matches.partition)}`} matches={matches} />
-      ))}
-      {isKeyAbsent && isComplete && count === byOffset.length && <SimilarAccounts search={search} where={where} />}
-      {(transactions === undefined || (!isComplete && count === 0)) && <p class="loading">Searching…</p>}
+      {(transactions.value === undefined || (!hasMatch && !isNotFound && problem === undefined)) && <p class="loading">Searching…</p>}
     </>
   );
 }
 
-function hasKey({ matches }: Findings<TransactionMatch>): boolean {
-  return matches.some(({ by }) => by === 'key');
+/** Whether the key is void, but another partition, which the user may read, can still commit it. */
+function isPartlyVoid({ matches: [first], unused, hasRefusal }: TransactionFindings): boolean {
+  return first?.by === 'key' && verdictOf(first.outcome).title === 'Void' && unused.length > 0 && !hasRefusal;
+}
+
+function isSettled(found: TransactionFindings): boolean {
+  const keyed = found.matches.filter(({ by }) => by === 'key');
+  return keyed.length > 0 && !isPartlyVoid(found) && !keyed.some(({ outcome }) => hasOpenHold(outcome));
 }
 
 function repeatMs({ isForbidden }: Findings<unknown>): number | undefined {
@@ -111,11 +125,38 @@ function retryMs({ problem }: Findings<unknown>): number | undefined {
   return problem !== undefined && isTransient(problem) ? REPEAT_MS : undefined;
 }
 
-function Match({ outcome, transaction }: TransactionMatch) {
-  if (transaction !== undefined) return <TransactionCard transaction={transaction} />;
+interface KeyMatchesProps {
+  readonly transactions: Resource<TransactionFindings>;
+  readonly isLabelled: boolean;
+  readonly where: Where;
+}
+
+function KeyMatches({ transactions: { value: found, readAt }, isLabelled, where }: KeyMatchesProps) {
+  return found?.matches
+    .filter(({ by }) => by === 'key')
+    .map((match) => (
+      <div key={`${match.outcome.partition} ${match.outcome.offset}`}>
+        {isPartlyVoid(found) && (
+          <p class="notice unsure">
+            <strong>This key is not void in partition {found.unused.join(' or ')},</strong> where a payment can still commit. Unless it was
+            sent only to partition {match.outcome.partition}, resolve the key without a partition before you pay again.
+          </p>
+        )}
+        {isLabelled && (
+          <p class="match">
+            <strong>The transaction with this idempotency key{where(match.outcome.partition)}</strong>
+          </p>
+        )}
+        <Match {...match} readAt={readAt} />
+      </div>
+    ));
+}
+
+function Match({ outcome, transaction, readAt }: TransactionMatch & Read) {
+  if (transaction !== undefined) return <TransactionCard transaction={transaction} readAt={readAt} />;
   return (
     <section class="card">
-      <Verdict {...verdictOf(outcome)}>
+      <Verdict {...verdictOf(outcome)} readAt={readAt}>
         {outcome.isVoid && <Explanation outcome={outcome} assetOf={() => undefined} />} The details of the transaction at offset{' '}
         {outcome.offset} are unavailable.
       </Verdict>
@@ -133,10 +174,20 @@ function OffsetMatch({ outcome: { offset, partition }, where }: Pick<Transaction
   );
 }
 
-function Refused() {
+/** Names are compared byte for byte, so the other spelling is another key, and is only offered. */
+function Spellings({ text }: { readonly text: string }) {
+  return otherSpellings(text).map((other) => (
+    <p class="notice neutral">
+      Accents can be written in two ways that look the same, but do not match each other.{' '}
+      <a href={linkTo('', { q: other })}>Search with {other === text.normalize() ? 'composed' : 'decomposed'} accents</a>.
+    </p>
+  ));
+}
+
+function Refused({ readAt }: Read) {
   return (
     <section class="card">
-      <Verdict tone="unsure" title={REFUSED.title}>
+      <Verdict tone="unsure" title={REFUSED.title} readAt={readAt}>
         {REFUSED.text} Only what your grant covers was searched, and nothing there matches.
       </Verdict>
       <p class="card-body muted">
@@ -147,10 +198,10 @@ function Refused() {
   );
 }
 
-function NotFound() {
+function NotFound({ readAt }: Read) {
   return (
     <section class="card">
-      <Verdict tone="unsure" title="Not found">
+      <Verdict tone="unsure" title="Not found" readAt={readAt}>
         No idempotency key, tag, hold, account or offset matches. Keys, tags and hold ids must match exactly, including case. For an
         account, enter the start of its id.
         {useIsScoped() && ' Only what your grant covers was searched.'}
@@ -158,37 +209,35 @@ function NotFound() {
       <p class="card-body muted">
         <strong>This is not final:</strong> a payment that is still in flight can commit later, and will then appear here. Do not pay again
         under a new key. Retry under the same key, or settle the outcome with <code>POST /v1/keys/-/resolve?key=KEY</code>, which voids the
-        key unless it has committed.
+        key in every partition, unless it has committed.
       </p>
     </section>
   );
 }
 
-function Tagged({ title, matches, route }: { readonly title: string; readonly matches: TagMatches; readonly route: Route }) {
-  const { items, next, partition, parameter } = matches;
+function Tagged({ where, matches, route, readAt }: Read & { readonly where: Where; readonly matches: TagMatches; readonly route: Route }) {
+  const { items, partition, parameter } = matches;
   const rows = items.map((item) => asLogged(item, partition));
   return (
-    <Card title={title}>
+    <Card title={`Transactions with this tag${where(partition)}`} readAt={readAt}>
       <LogTable log={{ rows }} partition={partition} />
-      <Pager route={route} parameter={parameter} next={next} labels={['Newest', 'Older']} />
+      <Pager route={route} parameter={parameter} page={matches} labels={{ first: 'Newest', previous: 'Newer', next: 'Older' }} />
     </Card>
   );
 }
 
-/** These are only suggestions, so the verdict neither waits for them nor reports their failure. */
-function SimilarAccounts({ search, where }: { readonly search: Omit<Search, 'signal'>; readonly where: (partition: number) => string }) {
-  const found = useResource(JSON.stringify(search), (signal) => findSimilarAccounts({ ...search, signal })).value;
-  return found?.matches.map((matches) => <Accounts title={`Some similar account ids${where(matches.partition)}`} matches={matches} />);
-}
-
-function Accounts({ title, matches: { items, next, partition, prefix } }: { readonly title: string; readonly matches: AccountMatches }) {
+function Accounts({
+  title,
+  matches: { items, next, partition, prefix },
+  readAt,
+}: Read & { readonly title: string; readonly matches: AccountMatches }) {
   const all = next !== null && (
     <a class="actions" href={linkTo('accounts', { prefix, partition })}>
       All accounts with this prefix
     </a>
   );
   return (
-    <Card title={title} actions={all}>
+    <Card title={title} readAt={readAt} actions={all}>
       <Table label={title} columns={['Account', 'Status', '>Available', '>Balance']}>
         {items.map(({ id, status, asset, available, balance }) => (
           <tr key={id}>

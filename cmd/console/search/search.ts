@@ -12,8 +12,9 @@ import {
   type Transaction,
   type TreeItem,
 } from '../api/ledger.ts';
+import { type Page, readPage } from '../api/paging.ts';
 import { readTransaction } from '../transactions/read-transaction.ts';
-import type { Outcome } from '../transactions/verdict.tsx';
+import { type Outcome, verdictOf } from '../transactions/verdict.tsx';
 
 const KEY_BYTES_MAX = 64;
 const ID_BYTES_MAX = 256;
@@ -36,10 +37,10 @@ export interface AccountMatches extends List<Account> {
   readonly prefix: string;
 }
 
-export interface TagMatches extends List<AccountTransaction> {
+export interface TagMatches extends Page<AccountTransaction> {
   readonly partition: number;
   /** The parameter of the console's URL that holds the cursor of this list. */
-  readonly parameter: string;
+  readonly parameter: `cursor${string}`;
 }
 
 /** One partition's failure does not hide the matches of the others. */
@@ -53,6 +54,11 @@ export interface Findings<Match> {
   readonly hasRefusal: boolean;
 }
 
+export interface TransactionFindings extends Findings<TransactionMatch> {
+  /** The partitions in which no outcome of the key was found. */
+  readonly unused: readonly number[];
+}
+
 export interface Search {
   readonly text: string;
   readonly partitions: readonly number[];
@@ -60,7 +66,7 @@ export interface Search {
   readonly signal: AbortSignal;
 }
 
-export async function findTransactions({ text, partitions, isScoped, signal }: Search): Promise<Findings<TransactionMatch>> {
+export async function findTransactions({ text, partitions, isScoped, signal }: Search): Promise<TransactionFindings> {
   let unreadable: ProblemDocument | undefined;
   const read = async (partition: number, offset: number, key?: Key): Promise<Transaction | undefined> => {
     const found = await readTransaction(offset, { partition, isScoped, key, signal }).catch((error) => ({
@@ -89,7 +95,21 @@ export async function findTransactions({ text, partitions, isScoped, signal }: S
   ]);
   // The gateway also looks up a key without its outer spaces, so two variants can find one transaction.
   const distinct = new Map(matches.map((match) => [`${match.by} ${match.outcome.partition} ${match.outcome.offset}`, match]));
-  return { matches: [...distinct.values()], problem: problem ?? unreadable, ...refusals };
+  const all = [...distinct.values()];
+  const keyed = all.filter(({ by }) => by === 'key');
+  const unused = partitions.filter((partition) => !keyed.some(({ outcome }) => outcome.partition === partition));
+  return { matches: [...decisive(keyed), ...all.filter(({ by }) => by === 'offset')], unused, problem: problem ?? unreadable, ...refusals };
+}
+
+/**
+ * Resolving a key voids it in each partition that has not used it. Such a void invites a new attempt, so it is shown
+ * only if there is no other outcome, and then once. What took effect comes before a decline or a refusal.
+ */
+function decisive(matches: readonly TransactionMatch[]): TransactionMatch[] {
+  const withTitle = (...titles: string[]) => matches.filter(({ outcome }) => titles.includes(verdictOf(outcome).title));
+  const [voids, rejections] = [withTitle('Void'), withTitle('Declined', 'Refused')];
+  const effective = matches.filter((match) => !voids.includes(match) && !rejections.includes(match));
+  return voids.length === matches.length ? voids.slice(0, 1) : [...effective, ...rejections];
 }
 
 /** An account whose id is the text itself comes first. */
@@ -107,15 +127,18 @@ export function findAccounts({ text, partitions, isScoped, signal }: Search): Pr
 /** Finds `customers:alice` for `alice`. The result can be incomplete. */
 export function findSimilarAccounts({ text, partitions, isScoped, signal }: Search): Promise<Findings<AccountMatches>> {
   const part = text.trim();
+  const folded = (name: string): string => name.normalize().toLowerCase();
   const inPartition = async (partition: number): Promise<AccountMatches | undefined> => {
     const list = <Item>(path: string, query: Parameters) => getJson<List<Item>>(withQuery(path, { partition, ...query }), signal);
     const first = await list<Account>('v1/accounts', { limit: SIMILAR.idsMax });
     const roots = first.next === null ? [] : (await list<TreeItem>('v1/account-tree', { limit: SIMILAR.idsMax })).items;
     const groups = roots.filter(({ isGroup }) => isGroup).slice(0, SIMILAR.groupsMax);
     const found: Account[] = [];
-    for (const prefix of groups.flatMap(({ name }) => variantsOf(name + part, ID_BYTES_MAX)))
+    for (const prefix of groups.flatMap(({ name }) =>
+      [part, ...otherSpellings(part)].flatMap((one) => variantsOf(name + one, ID_BYTES_MAX)),
+    ))
       found.push(...(await list<Account>('v1/accounts', { prefix, limit: ACCOUNTS_MAX })).items);
-    found.push(...first.items.filter(({ id }) => id.toLowerCase().includes(part.toLowerCase())));
+    found.push(...first.items.filter(({ id }) => folded(id).includes(folded(part))));
     const items = [...new Map(found.map((account) => [account.id, account])).values()].slice(0, ACCOUNTS_MAX);
     return items.length === 0 ? undefined : { items, next: null, partition, prefix: '' };
   };
@@ -138,24 +161,22 @@ export function findTagged({ text, partitions, isScoped, signal }: Search, query
   const [, name = '', value = ''] = /^\s*([^:=]+)[:=](.+)$/s.exec(text) ?? [];
   const values = variantsOf(name, TAG_BYTES_MAX.name).includes(name) ? variantsOf(value, TAG_BYTES_MAX.value) : [];
   const byTag = async (partition: number, tag: string, at: number): Promise<TagMatches | undefined> => {
-    const parameter = `cursor${partition}-${at}`;
-    const search = {
-      tag,
-      partition,
-      declined: true,
-      newestFirst: true,
-      limit: TAGGED_PAGE_ROWS,
-      cursor: query.get(parameter) ?? undefined,
-    };
-    const list = await getJson<List<AccountTransaction>>(withQuery('v1/account-transactions', search), signal).catch(
-      ignoring('NOT_FINALIZED'),
-    );
+    const parameter = `cursor${partition}-${at}` as const;
+    const search = { tag, partition, declined: true, limit: TAGGED_PAGE_ROWS };
+    const list = await readPage(query.get(parameter), ({ cursor, isReversed }) =>
+      getJson<List<AccountTransaction>>(withQuery('v1/account-transactions', { ...search, cursor, newestFirst: !isReversed }), signal),
+    ).catch(ignoring('NOT_FINALIZED'));
     return list === undefined || list.items.length === 0 ? undefined : { ...list, partition, parameter };
   };
   return collect(
     isScoped,
     partitions.flatMap((partition) => values.map((one, at) => byTag(partition, `${name}:${one}`, at))),
   );
+}
+
+/** The texts that look the same, with accents as separate characters or as part of their letters. */
+export function otherSpellings(text: string): string[] {
+  return [...new Set([text.normalize('NFC'), text.normalize('NFD')])].filter((one) => one !== text);
 }
 
 /** Pasted text often has surrounding spaces, but they can also be part of a name. */

@@ -17,13 +17,13 @@ import {
   HoldLink,
   OffsetLink,
   Tags,
-  Time,
   TransactionLink,
   ZonedTime,
 } from '../ui/values.tsx';
 import { AccountChanges } from './account-changes.tsx';
+import { Explanation } from './explanation.tsx';
 import { Refunds } from './refunds.tsx';
-import { Explanation, type Outcome, Verdict, verdictOf } from './verdict.tsx';
+import { attemptOf, type Outcome, Verdict, verdictOf } from './verdict.tsx';
 
 /** A transaction can have thousands of legs or deltas. Each table grows by this many rows at a time. */
 const ROWS_STEP = 50;
@@ -38,8 +38,9 @@ interface Props {
   readonly transaction: Transaction & Outcome;
 }
 
-export function TransactionCard({ transaction }: Props) {
-  const { partition, offset, place, legs = [], holds = [], balances = {}, locks = [], deltas = [], attempted } = transaction;
+export function TransactionCard({ transaction, readAt }: Props & { readonly readAt: number | undefined }) {
+  const { partition, offset, place, legs = [], holds = [], balances = {}, locks = [], deltas = [] } = transaction;
+  const attempted = attemptOf(transaction);
   const [rowsMax, setRowsMax] = useState(ROWS_STEP);
   const ids = Object.keys(balances);
   const assetOf = useAssets(
@@ -60,13 +61,13 @@ export function TransactionCard({ transaction }: Props) {
     <DownloadButton
       label="Download receipt"
       confirmation={RECEIPT_WARNING}
-      path={withQuery(`v1/receipts/${place}`, { partition })}
+      source={withQuery(`v1/receipts/${place}`, { partition })}
       file={`receipt-${partition}-${offset}.txt`}
     />
   );
   return (
     <section class="card transaction">
-      <Verdict {...verdictOf(transaction)} actions={receipt}>
+      <Verdict {...verdictOf(transaction)} readAt={readAt} actions={receipt}>
         <Explanation outcome={transaction} assetOf={assetOf} />
         {mayHideRefunds && ' Your grant does not show whether it was partly refunded.'}
       </Verdict>
@@ -90,7 +91,8 @@ export function TransactionCard({ transaction }: Props) {
 }
 
 function Effects({ transaction, assetOf, rowsMax }: Props & { readonly assetOf: AssetOf; readonly rowsMax: number }) {
-  const { partition, legs = [], holds = [], balances = {}, attempted, forcedLegs = [], presentHolds = [] } = transaction;
+  const { partition, legs = [], holds = [], balances = {}, forcedLegs = [], presentHolds = [] } = transaction;
+  const attempted = attemptOf(transaction);
   const left = transaction.reversalOffsets && transaction.reversible;
   const link = (id: string) => <AccountLink id={id} partition={partition} />;
   const amount = (units: string, id: string) => <Amount units={units} asset={assetOf(id)} />;
@@ -135,7 +137,7 @@ function Effects({ transaction, assetOf, rowsMax }: Props & { readonly assetOf: 
             {hold.state}
             {hold.state === 'open' && hold.expiresAt !== undefined && (
               <div class="muted">
-                until <Time at={hold.expiresAt} />
+                until <ZonedTime at={hold.expiresAt} />
               </div>
             )}
           </>,

@@ -6,6 +6,9 @@ import { Loaded, PageHeading } from '../ui/page.tsx';
 import { linkTo, type Route } from '../ui/route.ts';
 import { readTransaction } from './read-transaction.ts';
 import { TransactionCard } from './transaction-card.tsx';
+import { hasOpenHold } from './verdict.tsx';
+
+const HOLD_REFRESH_MS = 3000;
 
 export function TransactionView({
   route: { id, partition, query },
@@ -16,10 +19,10 @@ export function TransactionView({
 }) {
   const isScoped = useIsScoped();
   const key = query.get('key') ?? undefined;
-  const { value, problem } = useResource(
+  const { value, problem, readAt } = useResource(
     `${partition} ${id} ${key}`,
     (signal) => readTransaction(id, { partition, isScoped, key, signal }),
-    (read) => (read.problem && isTransient(read.problem) ? retryDelayMs(2) : undefined),
+    (read) => (read.problem && isTransient(read.problem) ? retryDelayMs(2) : hasOpenHold(read.transaction) ? HOLD_REFRESH_MS : undefined),
   );
   const offset = Number(id);
   const neighbour = (to: number, label: string) => (
@@ -36,7 +39,7 @@ export function TransactionView({
         </div>
       </PageHeading>
       <Loaded resource={{ value, problem: problem ?? value?.problem }}>
-        {({ transaction }) => <TransactionCard transaction={transaction} />}
+        {({ transaction }) => <TransactionCard transaction={transaction} readAt={readAt} />}
       </Loaded>
     </>
   );

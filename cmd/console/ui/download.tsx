@@ -1,4 +1,4 @@
-// Downloads a file from the gateway. A plain link would not send the bearer token.
+// Saves a file that the gateway sends or the console writes. A plain link would not send the bearer token.
 
 import { useRef, useState } from 'preact/hooks';
 import { ApiError, type ProblemDocument, problemOf, request } from '../api/http.ts';
@@ -15,8 +15,12 @@ const CUT_SHORT: ProblemDocument = {
   hint: 'Try again',
 };
 
+/** In characters, which can take four bytes each. File systems allow 255 bytes. */
+const NAME_LENGTH_MAX = 60;
+
 interface Props {
-  readonly path: string;
+  /** The path of the file at the gateway, or a function that yields its parts. */
+  readonly source: string | ((signal: AbortSignal) => AsyncIterable<string | Uint8Array>);
   readonly file: string;
   readonly label: string;
   /** A question that the user must confirm before anything is requested. */
@@ -38,7 +42,27 @@ async function fetchFile(path: string, signal: AbortSignal, onBytes: (bytes: num
   });
 }
 
-export function DownloadButton({ path, file, label, confirmation }: Props) {
+async function joinParts(parts: AsyncIterable<string | Uint8Array>, onBytes: (bytes: number) => void): Promise<Blob> {
+  const all: Uint8Array<ArrayBuffer>[] = [];
+  const encoder = new TextEncoder();
+  let bytes = 0;
+  for await (const part of parts) {
+    const encoded = typeof part === 'string' ? encoder.encode(part) : new Uint8Array(part);
+    all.push(encoded);
+    bytes += encoded.length;
+    onBytes(bytes);
+  }
+  return new Blob(all);
+}
+
+/** Keeps the letters of every script, and replaces what is invisible or special to a file system. */
+function safeName(file: string): string {
+  const dot = file.lastIndexOf('.');
+  const stem = file.slice(0, dot).replace(/[\p{C}\p{Z}\\/:*?"<>|%~]+/gu, '-');
+  return [...stem].slice(0, NAME_LENGTH_MAX).join('') + file.slice(dot);
+}
+
+export function DownloadButton({ source, file, label, confirmation }: Props) {
   const [state, setState] = useState<'idle' | 'busy' | ProblemDocument>('idle');
   const [bytes, setBytes] = useState(0);
   const abort = useRef<AbortController | undefined>(undefined);
@@ -49,8 +73,9 @@ export function DownloadButton({ path, file, label, confirmation }: Props) {
     abort.current = new AbortController();
     const { signal } = abort.current;
     try {
-      const href = URL.createObjectURL(await fetchFile(path, signal, setBytes));
-      Object.assign(document.createElement('a'), { href, download: file.replace(/[^\w.-]+/g, '-') }).click();
+      const blob = await (typeof source === 'string' ? fetchFile(source, signal, setBytes) : joinParts(source(signal), setBytes));
+      const href = URL.createObjectURL(blob);
+      Object.assign(document.createElement('a'), { href, download: safeName(file) }).click();
       setTimeout(() => URL.revokeObjectURL(href), REVOKE_AFTER_MS);
       setState('idle');
     } catch (error) {

@@ -1,10 +1,11 @@
 // The commands that empty states suggest, for the gateway that served the page.
 
 import { withQuery } from '../api/http.ts';
-import { storedToken } from '../api/session.ts';
+import { gatewaySettings, storedToken } from '../api/session.ts';
 
 export function curlCommand(path: string, { partition, key, body }: { partition: number; key?: string; body: unknown }): string {
-  const url = new URL(withQuery(path, { partition }), location.href);
+  const isOutsideDrillPath = gatewaySettings().isDrill && !location.pathname.endsWith('/drill/');
+  const url = new URL(withQuery(isOutsideDrillPath ? `drill/${path}` : path, { partition }), location.href);
   const headers = [
     "-H 'Content-Type: application/json'",
     ...(key === undefined ? [] : [`-H 'Idempotency-Key: ${key}'`]),

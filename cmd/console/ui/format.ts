@@ -27,11 +27,14 @@ export function counted(count: number, noun: string): string {
   return `${countText(count)} ${noun}${count === 1 ? '' : 's'}`;
 }
 
-/** The start or end of a date. A malformed date is returned unchanged, for the gateway to report. */
+/** Whether the text is a date of the calendar, such as `2026-01-31`. `Date` would read 31 November as 1 December. */
+export function isDate(text: string): boolean {
+  return /^\d{4}-\d\d-\d\d$/.test(text) && new Date(text).toJSON()?.startsWith(text) === true;
+}
+
+/** The start or end of a valid date. */
 export function timeOfDate(date: string | null, edge: 'start' | 'end', timeZone: TimeZone): string | undefined {
-  if (date === null) return undefined;
-  const midnightMs = Date.parse(`${date}T00:00:00Z`) + (edge === 'end' ? DAY_MS : 0);
-  return Number.isNaN(midnightMs) ? date : new Date(startOfDay(midnightMs, timeZone)).toJSON();
+  return date === null ? undefined : new Date(startOfDay(Date.parse(date) + (edge === 'end' ? DAY_MS : 0), timeZone)).toJSON();
 }
 
 /** `2026-01-31 12:00:00`. */

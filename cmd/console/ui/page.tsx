@@ -2,10 +2,10 @@
 
 import type { ComponentChildren } from 'preact';
 import { useEffect } from 'preact/hooks';
-import { useIsScoped } from '../api/caller.ts';
+import { useIsScoped, useTimeZone } from '../api/caller.ts';
 import { isTransient, type ProblemDocument } from '../api/http.ts';
 import type { ReportRun, Resource } from '../api/use-resource.ts';
-import { countText } from './format.ts';
+import { countText, timeText } from './format.ts';
 import { Text, visibleText } from './text.tsx';
 
 export type Tone = 'good' | 'bad' | 'unsure' | 'neutral';
@@ -34,11 +34,24 @@ export function PageHeading({ title, above, children }: Parent & { readonly titl
   );
 }
 
-export function Card({ title, actions, children }: Parent & { readonly title: string; readonly actions?: ComponentChildren }) {
+/** States when the figures beside it were read. */
+export function ReadAt({ at }: { readonly at: number | undefined }) {
+  const timeZone = useTimeZone();
+  return at === undefined ? null : <span class="read-at">{`Read at ${timeText(at, timeZone)} ${timeZone.name}`}</span>;
+}
+
+interface CardProps extends Parent {
+  readonly title: string;
+  readonly readAt?: number | undefined;
+  readonly actions?: ComponentChildren;
+}
+
+export function Card({ title, readAt, actions, children }: CardProps) {
   return (
     <section class="card">
       <div class="card-heading">
         <h2>{title}</h2>
+        <ReadAt at={readAt} />
         {actions}
       </div>
       {children}
@@ -60,17 +73,19 @@ export function Fact({ name, children }: Parent & { readonly name: string }) {
   );
 }
 
-/** A table that scrolls sideways on a narrow screen. The heading of a numeric column starts with `>`. */
+/** In a narrow space, tables.css labels each cell with its heading. The heading of a numeric column starts with `>`. */
 export function Table({ label, columns, children }: Parent & { readonly label: string; readonly columns: readonly string[] }) {
+  const headings = columns.map((column) => column.replace(/^>/, ''));
+  const labels = Object.fromEntries(headings.map((heading, at) => [`--heading-${at + 1}`, JSON.stringify(heading)]));
   return (
     // biome-ignore lint/a11y/noNoninteractiveTabindex: a region that scrolls must be reachable by keyboard.
     <div class="scroll" tabIndex={0}>
-      <table aria-label={label}>
+      <table aria-label={label} style={labels}>
         <thead>
           <tr>
-            {columns.map((column) => (
+            {columns.map((column, at) => (
               <th scope="col" class={column.startsWith('>') ? 'number' : undefined}>
-                {column.replace(/^>/, '')}
+                {headings[at]}
               </th>
             ))}
           </tr>

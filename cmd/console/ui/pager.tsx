@@ -1,28 +1,38 @@
-// The buttons that page through a list whose cursor is in the URL.
+// The buttons that page through a list whose position is in the URL.
+import type { Page } from '../api/paging.ts';
 import { linkTo, navigate, type Route } from './route.ts';
 
 interface PagerProps {
   readonly route: Route;
-  /** The parameter of the URL that holds the cursor. */
-  readonly parameter: string;
-  readonly next: string | null | undefined;
-  readonly labels: readonly [first: string, next: string];
+  /** The parameter of the URL that holds the position. */
+  readonly parameter: `cursor${string}`;
+  readonly page: Page<unknown> | undefined;
+  /** A list that is read in only one direction has no `previous`. */
+  readonly labels: { readonly first: string; readonly previous?: string; readonly next: string };
 }
 
 /** The buttons stay in place while a page loads, so that they keep the focus. */
-export function Pager({ route: { view, id, query }, parameter, next, labels }: PagerProps) {
+export function Pager({ route: { view, id, query }, parameter, page, labels }: PagerProps) {
   const isFirst = !query.has(parameter);
-  if (isFirst && typeof next !== 'string') return null;
-  const show = (cursor?: string): void => navigate(linkTo(view, { ...Object.fromEntries(query), id, [parameter]: cursor }));
+  if (isFirst && typeof page?.next !== 'string') return null;
+  const button = (label: string, position: string | null | undefined) => {
+    const show = ({ currentTarget }: { readonly currentTarget: HTMLElement }): void => {
+      const cardTop = currentTarget.closest('.card')?.getBoundingClientRect().top ?? 0;
+      const link = linkTo(view, { ...Object.fromEntries(query), id, [parameter]: position ?? undefined });
+      if (typeof position === 'string') navigate(link, { scrollY: scrollY + Math.min(0, cardTop) });
+    };
+    return (
+      <button type="button" aria-disabled={typeof position !== 'string'} onClick={show}>
+        {label}
+      </button>
+    );
+  };
   return (
     <div class="pager">
       <strong class="print-only">Incomplete: this is one page of a longer list.</strong>
-      <button type="button" aria-disabled={isFirst} onClick={() => show()}>
-        {labels[0]}
-      </button>
-      <button type="button" aria-disabled={typeof next !== 'string'} onClick={() => typeof next === 'string' && show(next)}>
-        {labels[1]}
-      </button>
+      {button(labels.first, isFirst ? undefined : '')}
+      {labels.previous !== undefined && button(labels.previous, page?.previous)}
+      {button(labels.next, page?.next)}
     </div>
   );
 }

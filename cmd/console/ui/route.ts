@@ -1,5 +1,5 @@
 // Maps the URL's fragment to a view and back: `#/accounts/alice?partition=2`.
-import { useEffect, useState } from 'preact/hooks';
+import { useLayoutEffect, useState } from 'preact/hooks';
 import { type Parameters, withQuery } from '../api/http.ts';
 
 export interface Route {
@@ -9,12 +9,14 @@ export interface Route {
   readonly id: string;
   readonly query: URLSearchParams;
   readonly partition: number;
+  /** Changes whenever the user asks for a view, even for the one that is shown. Turning a page does not change it. */
+  readonly visit: number;
 }
 
-function parseRoute(fragment: string): Route {
+function parseRoute(fragment: string): Omit<Route, 'visit'> {
   const [, view = '', id = '', search = ''] = /^#?\/?([^/?]*)\/?([^?]*)\??(.*)$/s.exec(fragment) ?? [];
   const query = new URLSearchParams(search);
-  return { view, id: decoded(id), query, partition: Number(query.get('partition')) || 1 };
+  return { view, id: decoded(id), query, partition: Number(query.get('partition') ?? 1) };
 }
 
 /** The link to a view. The default partition is omitted. */
@@ -23,19 +25,40 @@ export function linkTo(view: string, { id, partition, ...query }: Parameters & {
   return withQuery(path, { ...query, partition: partition === 1 ? undefined : partition });
 }
 
-export function navigate(link: string): void {
-  location.hash = link;
+/** Shows a view, which reads its data again. With `pageTurn`, only one list does, and place.ts scrolls to it. */
+export function navigate(link: string, pageTurn?: { readonly scrollY: number }): void {
+  if (new URL(link, location.href).href !== location.href) history.pushState(pageTurn ?? null, '', link);
+  dispatchEvent(new PopStateEvent('popstate', { state: { isVisit: pageTurn === undefined } }));
 }
 
+/** Returns a new object after every navigation. */
 export function useRoute(): Route {
-  const [fragment, setFragment] = useState(location.hash);
-  useEffect(() => {
-    const update = (): void => setFragment(location.hash);
-    addEventListener('hashchange', update);
-    update();
-    return () => removeEventListener('hashchange', update);
+  const [route, setRoute] = useState<Route>(() => ({ ...parseRoute(location.hash), visit: 0 }));
+  useLayoutEffect(() => {
+    const update = ({ state }: PopStateEvent): void => {
+      const next = parseRoute(location.hash);
+      setRoute((last) => ({ ...next, visit: state?.isVisit || !isPageTurn(last, next) ? last.visit + 1 : last.visit }));
+    };
+    const listening = new AbortController();
+    addEventListener('popstate', update, { signal: listening.signal });
+    addEventListener('click', followLinkToSelf, { signal: listening.signal });
+    return () => listening.abort();
   }, []);
-  return parseRoute(fragment);
+  return route;
+}
+
+/** Whether only the position of a list differs, which is in a parameter whose name starts with `cursor`. */
+function isPageTurn(last: Route, next: Omit<Route, 'visit'>): boolean {
+  const changed = [...last.query.keys(), ...next.query.keys()].filter((name) => last.query.get(name) !== next.query.get(name));
+  return last.view === next.view && last.id === next.id && changed.length > 0 && changed.every((name) => name.startsWith('cursor'));
+}
+
+/** Browsers differ in whether they report a link to the present URL. */
+function followLinkToSelf(event: MouseEvent): void {
+  const link = event.target instanceof Element ? event.target.closest('a') : null;
+  if (link?.href !== location.href || event.ctrlKey || event.metaKey || event.shiftKey) return;
+  event.preventDefault();
+  navigate(link.href);
 }
 
 /** A URL that was typed by hand may contain a bare `%`. */

@@ -172,7 +172,10 @@ describe('the console', { skip: needs('Chromium', 'curl') }, () => {
   test('a decline, a void key and a hold each have their own verdict', async () => {
     await open('');
     for (const [key, verdict] of [
-      ['invoice-4712', 'Declined customers:bob had insufficient funds. No money moved. A new attempt needs a new idempotency key.'],
+      [
+        'invoice-4712',
+        'Declined The attempt of 99.00 EUR from customers:bob to merchants:hotel failed. customers:bob had insufficient funds. No money moved. A new attempt needs a new idempotency key.',
+      ],
       ['invoice-4713', 'Void Nothing was committed under this key, and nothing ever can be. A new attempt needs a new idempotency key.'],
       [
         'booking-88',
@@ -246,7 +249,7 @@ describe('the console', { skip: needs('Chromium', 'curl') }, () => {
     const day = String(await rowsOf('Statement').first().locator('.time').textContent()).slice(0, 10);
     await page.getByLabel('To', { exact: true }).fill('2020-01-01');
     await button('Apply').click();
-    await page.getByText('No payments on these dates').waitFor();
+    await page.getByText('Nothing was committed on these dates').waitFor();
     assert.deepEqual(parse(await download('Export CSV'), { columns: true, bom: true }), []);
     await open(`accounts/customers:alice?from=${day}&to=${day}`);
     await rowsOf('Statement').getByText('refund-4709').waitFor();
@@ -304,15 +307,16 @@ describe('the console', { skip: needs('Chromium', 'curl') }, () => {
 
   test('a transaction shows what became of its hold, and marks a forced leg', async () => {
     const verdict = page.locator('.verdict > .icon + div');
-    const reserved = 'CHF was reserved for a payment from cards:dana to cards:network. This transaction moved no money.';
+    const reserved =
+      'CHF was reserved for a payment from cards:dana to cards:network. The hold hotel/1 is now captured, and 230.00 CHF of it has been paid.';
     await open('?q=request-1');
-    await shows(verdict, [`Hold captured 200.00 ${reserved} The hold hotel/1 is now captured.`]);
+    await shows(verdict, [`Hold captured 200.00 ${reserved}`]);
     await shows(rowsOf('Holds now'), ['hotel/1 captured 0.00 CHF 230.00 CHF']);
     await searchFor('minibar');
-    await shows(verdict, [`Hold captured After this adjustment, 235.00 ${reserved} The hold hotel/1 is now captured.`]);
+    await shows(verdict, [`Hold captured After this adjustment, 235.00 ${reserved}`]);
     for (const key of ['fuel', 'fuel-timeout']) {
       await open(`?q=${key}`);
-      await verdict.getByText('Other transactions captured 61.20 CHF of this hold.').waitFor();
+      await verdict.getByText('The hold fuel is now released, and 61.20 CHF of it has been paid.').waitFor();
     }
     await searchFor('fuel-late');
     await verdict.getByText('This was a late clearing: the hold was already released.').waitFor();
@@ -441,7 +445,7 @@ describe('the console', { skip: needs('Chromium', 'curl') }, () => {
     await page.locator('main:focus').waitFor();
     // The picker of a date input takes the focus, but does not match `:focus`.
     for (let presses = 0; (await page.evaluate('document.activeElement.textContent')) !== 'bank:'; presses++) {
-      assert.ok(presses < 10, 'the tree is reachable');
+      assert.ok(presses < 12, 'the tree is reachable');
       await page.keyboard.press('Tab');
     }
     await page.keyboard.press('Space');
@@ -686,7 +690,7 @@ describe('the console', { skip: needs('Chromium', 'curl') }, () => {
     for (const [fragment, expected] of [
       ['log?partition=3', /pay:1 transfer Went through guest → hotel 12.50 CHF/],
       ['?q=pay:1', /Went through 12.50 CHF moved from guest to hotel.* room 12 .*booking:B-1/],
-      ['?q=pay:3', /Declined guest had insufficient funds.* guest hotel 99,900 units/],
+      ['?q=pay:3', /Declined The attempt of 99,900 units .* guest had insufficient funds.* guest hotel 99,900 units/],
       ['?q=booking:B-1', /pay:3 .* pay:2 .* pay:1 transfer Went through guest → hotel 12.50 CHF$/],
       ['?q=pay:2', /Hold placed 9.00 CHF was reserved.* The hold with this id.* Reserved 9.00 CHF/],
       ['holds/pay:2?partition=3', /Reserved 9.00 CHF .* Placed 9.00 CHF$/],
@@ -764,7 +768,7 @@ describe('the console', { skip: needs('Chromium', 'curl') }, () => {
     await shows(refunds(), ['Hidden', 'Outside your grant', 'desk:1', 'Partial refund 2.00 PLN to c-buyer']);
     assert.doesNotMatch(String(await page.locator('main').textContent()), /undefined|secret|Balances/);
     await rowsOf('Refunds and reinstatements').getByRole('link').first().click();
-    await page.getByRole('link', { name: 'c:1', exact: true }).click();
+    await page.locator('.facts').getByRole('link', { name: 'c:1', exact: true }).click();
     await heading('Partly refunded').waitFor();
     await open('grants?partition=3');
     await shows(rowsOf('Grants').filter({ hasText: 'desk:' }), ['desk desk: None None None None None None None c: No limit']);

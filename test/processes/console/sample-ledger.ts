@@ -27,8 +27,8 @@ export function poster(http: string): Post {
 export async function fillSampleLedger(post: Post): ReturnType<Post> {
   const transfer = (key: string, from: string, to: string, amount: string) => post('transfers', { from, to, amount }, { key });
   await post('accounts', [
-    { id: 'bank:eur', asset: 'EUR/2', min: null },
-    { id: 'bank:jpy', asset: 'JPY', min: null },
+    { id: 'bank:eur', asset: 'EUR/2', min: 'none' },
+    { id: 'bank:jpy', asset: 'JPY', min: 'none' },
     { id: 'customers:alice', asset: 'EUR/2', metadata: { name: 'Alice Meyer', tier: 'business' } },
     { id: 'customers:bob', asset: 'EUR/2', max: '500000' },
     { id: 'customers:chiyo', asset: 'JPY' },

@@ -32,7 +32,7 @@ test('a killed leader keeps its history, and its outage lasts until it restarts'
   assert.equal(history.since, 7000);
   history = polled(history, 12, [node('n2', 12, { roleChanges: elected })]);
   history = polled(history, 14, [node('n2', 14, { roleChanges: elected })], ['n1']);
-  assert.ok(eventsOf(history, 1).some(({ text }) => text === 'n1 is not responding'));
+  assert.ok(eventsOf(history, 1).some(({ text }) => text === 'n1 is not responding, for at least 4 s'));
   const restarted = node('n1', 16, { startedAt: 15_000, roleChanges: [became('follower', 15, 2)] });
   history = polled(history, 16, [restarted, node('n2', 16, { roleChanges: elected.slice(2) })], ['n1']);
   assert.deepEqual(lanesOf(history), [
@@ -51,6 +51,17 @@ test('a killed leader keeps its history, and its outage lasts until it restarts'
 test('the time in which the page did not poll is not shown as an outage', () => {
   const history = polled(EMPTY_HISTORY, 10, [node('n1', 10, { roleChanges: [became('leader', 1)] })]);
   assert.deepEqual(lanesOf(polled(polled(history, 100, [], ['n1']), 101, [], ['n1'])), ['n1: leader 1-10, unreachable 100-101']);
+});
+
+test('an outage stays one across a gap and an outdated status, and is a minimum if its start was not seen', () => {
+  let history = polled(polled(EMPTY_HISTORY, 10, [], ['n1']), 30, [], ['n1']);
+  history = polled(history, 31, []);
+  history = polled(history, 33, [node('n1', 33, { startedAt: 32_000 })]);
+  assert.deepEqual(eventsOf(history, 1), [
+    { at: 32_000, text: 'n1 started' },
+    { at: 10_000, isEarlier: true, text: 'n1 did not respond for at least 22 s' },
+  ]);
+  assert.equal(polled(history, 34, []).outages.length, 2, 'the next outage is another');
 });
 
 test('repeated seconds count once, nodes add up, and a second that only a follower observed is a gap', () => {

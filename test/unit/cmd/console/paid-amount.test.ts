@@ -1,7 +1,7 @@
 // A list of transactions shows what was paid, not one of the legs.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { paidAmount } from '../../../../cmd/console/log/paid-amount.ts';
+import { paidAmount } from '../../../../cmd/console/transactions/paid-amount.ts';
 
 const ASSETS: Readonly<Record<string, string>> = { ann: 'EUR/2', bob: 'EUR/2', issuer: 'MILES' };
 

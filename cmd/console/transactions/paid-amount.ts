@@ -1,4 +1,4 @@
-// The one amount that a list shows for a transaction with several legs or holds.
+// The one amount that a list or a verdict shows for a transaction with several legs or holds.
 
 export interface Movement {
   readonly from: string;
