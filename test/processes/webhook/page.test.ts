@@ -64,6 +64,8 @@ test('the receiver of the page pays each order once, despite crashes, splits and
   await pay('reversed', 'd', 300n);
   await memory.ledger.accounts().reverse({ key: 'reversal', of: 'reversed' });
   await accepts(first, 5);
+  // The receiver logs a response before it sends it.
+  await until('the checkpoint is stored', async () => /lag 0/.test(await shell('ledgerline webhook status orders >&2').exits(0)));
   await sender.stop();
   first.kill('SIGKILL');
   await first.exits(null);
