@@ -49,6 +49,7 @@ export function sidebar() {
   const groups = read('docs/README.md')
     .split(/^## /m)
     .slice(1)
+    .filter((section) => !section.startsWith('Common questions'))
     .map((section) => {
       const paths = [...section.matchAll(/\]\(([^)#]+\.md)\)/g)].map(([, link]) => join('docs', link));
       const items = paths
