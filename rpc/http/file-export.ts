@@ -34,7 +34,7 @@ export async function sendStatement(stream: ResponseStream, file: StatementExpor
   const { account, format } = file;
   const { type, encode } = FORMATS[format];
   const { framing, lines } = file.httpVersion === '1.0' ? await measure(file) : { framing: {}, lines: file.read() };
-  const name = `statement-${account.id.replace(/[^\w.-]+/g, '_').slice(0, 100)}.${format}`;
+  const name = `statement-${[...account.id.replace(/[^\p{L}\p{M}\p{N}_.-]+/gu, '_')].slice(0, 100).join('')}.${format}`;
   await sendFile(stream, encode(lines, file.layout), { type, name, framing });
 }
 
@@ -52,6 +52,12 @@ export function sendMovements(
   return sendFile(stream, movementXlsx(rows, report), { type, name, framing });
 }
 
+/** A header is ASCII, so any other name needs the encoded form of RFC 6266 too. */
+function dispositionOf(name: string): string {
+  const ascii = name.replace(/[^\w.-]+/g, '_');
+  return `attachment; filename="${ascii}"${ascii === name ? '' : `; filename*=UTF-8''${encodeURIComponent(name)}`}`;
+}
+
 /** The headers wait for the first part, so that an early failure is an ordinary problem. */
 async function sendFile(
   stream: ResponseStream,
@@ -59,7 +65,7 @@ async function sendFile(
   { type, name, framing }: { readonly type: string; readonly name: string; readonly framing: Record<string, string> },
 ): Promise<void> {
   for await (const part of parts) {
-    if (!stream.hasBegun) stream.begin({ 'content-type': type, 'content-disposition': `attachment; filename="${name}"`, ...framing });
+    if (!stream.hasBegun) stream.begin({ 'content-type': type, 'content-disposition': dispositionOf(name), ...framing });
     await stream.write(part);
   }
   stream.end();

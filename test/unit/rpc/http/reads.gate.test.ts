@@ -167,3 +167,12 @@ test('the tree continues after a page of the maximum size', async () => {
   await ledger.accounts({ partition: 2 }).open(Array.from({ length: 1_001 }, (_, at) => ({ id: `n${at}`, asset: 'X' })));
   assert.equal((await column('/v1/account-tree?partition=2&limit=1000', 'name')).flat().length, 1_001);
 });
+
+test('the file of a statement keeps the letters of its account', async () => {
+  await ledger.accounts().open({ id: '顧客"', asset: 'EUR/2' });
+  const { headers } = await api.get(`/v1/accounts/${encodeURIComponent('顧客"')}/statement?format=csv`);
+  assert.equal(
+    headers['content-disposition'],
+    `attachment; filename="statement-__.csv"; filename*=UTF-8''statement-%E9%A1%A7%E5%AE%A2_.csv`,
+  );
+});
