@@ -3,8 +3,6 @@
 /** The range of protocol versions that this code supports, inclusive. */
 export const PROTOCOL_MIN = 1;
 export const PROTOCOL_MAX = 4;
-/** The first version whose nodes enforce the role scoped for a proxy. Its messages are those of version 1. */
-export const PROTOCOL_SCOPED = 2;
 /** The first version with scoped tails, and with a tail's `assets`, `callers`, `accountPrefixes` and `declined`. */
 export const PROTOCOL_FOLLOW = 3;
 /** The first version whose nodes accept larger submit messages. */
@@ -37,6 +35,18 @@ export interface ServerHello {
 /** The `version` field of a hello. It is omitted if the value is missing or unsafe to display. */
 export function versionField(reported: string | null | undefined): { readonly version?: string } {
   return typeof reported === 'string' && /^[0-9A-Za-z.+-]{1,64}$/.test(reported) ? { version: reported } : {};
+}
+
+/** The oldest release with whose nodes the SDK and the nodes of this one work. */
+export const OLDEST_NODE_VERSION = '0.8.0';
+/** The lowest version that the SDK requests. Every node of `OLDEST_NODE_VERSION` supports it. */
+export const PROTOCOL_REQUIRED = 3;
+
+/** Whether the `version` of a hello precedes `OLDEST_NODE_VERSION`. The first release sent none. */
+export function isOutdatedNode(version: string | undefined): boolean {
+  const [major = 0, minor = 0] = (version ?? '').split('.').map(Number);
+  const [oldestMajor = 0, oldestMinor = 0] = OLDEST_NODE_VERSION.split('.').map(Number);
+  return !(major > oldestMajor || (major === oldestMajor && minor >= oldestMinor));
 }
 
 /** The highest protocol version that both sides support, or `undefined` if there is none. */

@@ -1,5 +1,6 @@
 // Decides from its hello whether a bootstrapped node accepts a peer's stream or request. For a stream, it also checks
 // that the peer still has the entries that it acknowledged.
+import { isOutdatedNode, OLDEST_NODE_VERSION } from '#protocol';
 import type { LocalFormat } from '../../consensus/ports/cluster-format.ts';
 import type { LogEnds, Rollback } from '../../consensus/ports/log-ends.ts';
 import { classifySender, type MembersView, type Sender } from '../../consensus/ports/members-view.ts';
@@ -23,6 +24,13 @@ export type HelloVerdict =
 
 /** Decides whether to accept a stream or request with this hello. */
 export function checkHello(hello: PeerHello, { clusterId, id, view }: MembershipContext, format?: LocalFormat): HelloVerdict {
+  // The protocol range cannot show this, because several releases have the same one. The outdated node logs the text.
+  if (isOutdatedNode(hello.version)) {
+    const detail =
+      `${hello.node} runs version ${hello.version ?? 'unknown'}, but ${id} needs peers of ${OLDEST_NODE_VERSION} or later: ` +
+      `upgrade every node to ${OLDEST_NODE_VERSION} first, or stop all nodes and start them with the version of ${id}`;
+    return refused('PROTOCOL', detail);
+  }
   const protocol = protocolRefusal(hello, format);
   if (protocol !== undefined) return { kind: 'refused', refusal: protocol };
   if (hello.cluster !== clusterId) {

@@ -53,6 +53,7 @@ import {
 } from '@ledgerline/client/internal';
 import { freePorts } from '../../cmd/testkit/dev-cluster.ts';
 import { encodeSubmitResponse } from '../../rpc/protocol/submit-codec.ts';
+import { VERSION } from '../../rpc/version.ts';
 import { FakeLog, HEALTHY, LIMITS } from './fake-log.ts';
 import { FakeStorage } from './fake-storage.ts';
 import { serveTail, type TailStatus } from './fake-tail.ts';
@@ -78,6 +79,7 @@ export class FakeNode {
   readonly #streams = new Set<ServerDuplexStream<Buffer, Buffer> | ServerWritableStream<Buffer, Buffer>>();
   address = '';
   incarnation = '0'.repeat(32);
+  version: string = VERSION;
   /** Simulates a paused process: no responses and no heartbeats. */
   isSilent = false;
   /** If set, the node rejects every client certificate with this message. */
@@ -175,7 +177,7 @@ export class FakeNode {
 
   get hello(): ServerHello {
     this.hellos++;
-    return { cluster: this.cluster.id, node: this.id, incarnation: this.incarnation, protocol: this.cluster.protocol };
+    return { cluster: this.cluster.id, node: this.id, incarnation: this.incarnation, protocol: this.cluster.protocol, version: this.version };
   }
 
   /** The default port stays reserved after `stop`, so that no node of another test can take it. */
@@ -419,7 +421,7 @@ export class FakeNode {
 
 export class FakeCluster {
   id = 'c'.repeat(64);
-  protocol = 1;
+  protocol = 3;
   acknowledge: 'durable' | 'received' = 'durable';
   partitions = 1;
   term = 1;

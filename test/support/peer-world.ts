@@ -14,6 +14,7 @@ import { PeerDirectory } from '../../rpc/peers/peer-directory.ts';
 import { PeerServer } from '../../rpc/peers/peer-server.ts';
 import { encodeStreamStart, type PeerHello } from '../../rpc/peers/peer-service.ts';
 import { GrpcPeerTransport } from '../../rpc/peers/peer-transport.ts';
+import { VERSION } from '../../rpc/version.ts';
 
 export const N1 = 'n1' as NodeId;
 export const N2 = 'n2' as NodeId;
@@ -22,7 +23,7 @@ export const CLUSTER = 'c'.repeat(64);
 export const INCARNATIONS: Record<string, string> = { n1: '1'.repeat(32), n2: '2'.repeat(32), n3: '3'.repeat(32) };
 export const MEMBERS = [N1, N2, N3].map((id) => memberOf(id));
 export const OWN = { memberSince: 0, peerAddress: 'n1:7501', clientAddress: 'n1:7401' };
-export const HELLO: PeerHello = { cluster: CLUSTER, node: N1, incarnation: '1'.repeat(32), protocolMin: 1, protocolMax: 1, to: N2, ...OWN };
+export const HELLO: PeerHello = { cluster: CLUSTER, node: N1, incarnation: '1'.repeat(32), protocolMin: 1, protocolMax: 1, to: N2, ...OWN, version: VERSION };
 
 /** For a cluster with one partition. */
 export const LOG_ENDS: LogEnds = { run: 'a'.repeat(16), indexes: [7] };

@@ -108,7 +108,7 @@ const MEANINGS: Readonly<Record<ErrorCode, Meaning>> = {
     retryable: true,
     hint: 'give this client a certificate from the cluster’s CA, with O=ledgerline-reader, ledgerline-writer or ledgerline-admin in its subject; a caller of the gateway needs a token or certificate with the required role',
   },
-  VERSION_SKEW: { retryable: false, hint: 'client and nodes have no protocol version in common: update the older side' },
+  VERSION_SKEW: { retryable: false, hint: 'client and nodes run versions that do not work together: upgrade the older side' },
   COMPACTED: {
     retryable: false,
     hint: 'the log begins at `offset` on this node: start from the state, `state().range()`, and read the log after it',

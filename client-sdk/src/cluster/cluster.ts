@@ -5,7 +5,7 @@ import { X509Certificate } from 'node:crypto';
 import type { ClientOptions } from '@grpc/grpc-js';
 import type { Ancestor, DescribeResponse, PartitionDescription, WantedLeader } from '../../protocol/codec-describe.ts';
 import { decodeDescribeResponse, encodeDescribeRequest } from '../../protocol/codec-describe.ts';
-import { type ClientHello, commonProtocol, PROTOCOL_MAX, PROTOCOL_MIN, PROTOCOL_SCOPED, type ServerHello } from '../../protocol/hello.ts';
+import { type ClientHello, commonProtocol, isOutdatedNode, OLDEST_NODE_VERSION, PROTOCOL_MAX, PROTOCOL_REQUIRED, type ServerHello } from '../../protocol/hello.ts';
 import type { ClusterLimits } from '../../protocol/types/common.ts';
 import { WireError } from '../../protocol/wire.ts';
 import { publishEvent } from '../api/api-events.ts';
@@ -143,7 +143,7 @@ export class Cluster {
     return this.#ancestry;
   }
 
-  /** Asks the other nodes too, because one may lack the ancestry or run an earlier version. Never rejects. */
+  /** Asks the other nodes too, because one may lack the ancestry. Never rejects. */
   async findAncestry(): Promise<readonly Ancestor[]> {
     if (this.#ancestry.length === 0 && !this.#isClosed)
       await Promise.all(this.endpoints().map((connection) => (connection.isFailing ? undefined : this.#probe(connection))));
@@ -181,11 +181,10 @@ export class Cluster {
     return this.#caller;
   }
 
-  /** Every request has a hello, so a node that would ignore the role scoped refuses the request before it runs it. */
   hello(): ClientHello {
     return {
       cluster: this.#id,
-      protocolMin: this.#isForScoped ? PROTOCOL_SCOPED : PROTOCOL_MIN,
+      protocolMin: PROTOCOL_REQUIRED,
       protocolMax: PROTOCOL_MAX,
       client: this.#client,
     };
@@ -201,6 +200,11 @@ export class Cluster {
     if (this.#id !== undefined && hello.cluster !== this.#id) {
       connection.foreignSince ??= performance.now();
       throw new LedgerlineError('WRONG_CLUSTER', `${connection.address} belongs to cluster ${hello.cluster}, not to ${this.#id}`);
+    }
+    // Such a node supports the protocol, but silently ignores parts of a request, such as `strict_refunds`.
+    if (isOutdatedNode(hello.version)) {
+      const runs = `${hello.node} at ${connection.address} runs version ${hello.version ?? 'unknown'}`;
+      throw new LedgerlineError('VERSION_SKEW', `${runs}: upgrade every node to ${OLDEST_NODE_VERSION} or later`);
     }
     if (commonProtocol({ protocolMin: hello.protocol, protocolMax: hello.protocol }) === undefined) {
       throw new LedgerlineError('VERSION_SKEW', `${connection.address} uses protocol version ${hello.protocol}`);

@@ -5,7 +5,7 @@ import { handshakeFailure } from './tls.ts';
 
 /** The diagnosis of a call that timed out. */
 export interface Diagnosis {
-  readonly code: 'UNREACHABLE' | 'FORBIDDEN' | 'OVERLOADED' | 'NO_QUORUM' | 'DEADLINE' | 'WRONG_CLUSTER';
+  readonly code: 'UNREACHABLE' | 'FORBIDDEN' | 'OVERLOADED' | 'NO_QUORUM' | 'DEADLINE' | 'WRONG_CLUSTER' | 'VERSION_SKEW';
   readonly message: string;
   readonly denial?: LedgerlineError['denial'];
   /** Overrides the default hint of the code. */
@@ -23,13 +23,14 @@ const FORMING = /the node is forming: (waiting for .*)$/s;
 
 /**
  * Returns the reason if the node on this connection is running but unusable: it rejects the client, fails the TLS
- * handshake, belongs to another cluster, or is not serving yet. `message` is the prefix for a handshake failure.
+ * handshake, belongs to another cluster, runs an outdated version, or is not serving yet. `message` is the prefix for a
+ * handshake failure.
  */
 export function refusalAt({ address, failure, isFailing }: NodeConnection, message: string): Diagnosis | undefined {
   if (!isFailing) return undefined;
   if (failure instanceof LedgerlineError) {
     const { code, denial } = failure;
-    return code === 'FORBIDDEN' || code === 'WRONG_CLUSTER' ? { code, message: failure.message, denial } : undefined;
+    return code === 'FORBIDDEN' || code === 'WRONG_CLUSTER' || code === 'VERSION_SKEW' ? { code, message: failure.message, denial } : undefined;
   }
   if (!(failure instanceof TransportError)) return undefined;
   if (failure.code === 'OVERLOADED') return { code: 'OVERLOADED', message: failure.message };

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { Ledgerline } from '@ledgerline/client';
+import { isOutdatedNode } from '@ledgerline/client/internal';
 import { encodeTransaction } from '@ledgerline/client/internal';
 import { LIMITS } from '../../support/fake-log.ts';
 import { FakeCluster } from '../../support/fake-server.ts';
@@ -91,9 +92,24 @@ describe('connect', () => {
     cluster.node('n2').stop();
     const connecting = Ledgerline.connect(cluster.url, { deadlineMs: 60_000 });
     await until(() => cluster.node('n1').hellos >= 4, 'the client has retried');
-    cluster.protocol = 1;
+    cluster.protocol = 3;
     await using ledger = await connecting;
     assert.equal(ledger.cluster, cluster.id);
+  });
+
+  test('compares the versions of nodes by their numbers', () => {
+    for (const version of [undefined, '', 'next', '0.1.0', '0.7.9', '0.7.10']) assert.equal(isOutdatedNode(version), true, version);
+    for (const version of ['0.8.0', '0.9.0-rc.1', '0.10.0', '1.0.0']) assert.equal(isOutdatedNode(version), false, version);
+  });
+
+  test('sends no write to a leader of 0.7.0, and names the next step', async (t) => {
+    const cluster = await FakeCluster.start(3);
+    t.after(() => cluster.stop());
+    cluster.node('n1').version = '0.7.0';
+    await using ledger = await Ledgerline.connect(cluster.url);
+    const refund = ledger.accounts().reverse({ key: 'refund', of: 'pay', amount: 1n }, { deadlineMs: 1_500 });
+    await assert.rejects(refund, { code: 'VERSION_SKEW', message: /n1 at .* runs version 0\.7\.0: upgrade every node to 0\.8\.0/ });
+    assert.equal(cluster.node('n1').submits, 0);
   });
 
   test('rejects a cluster with an incompatible protocol version', async () => {
