@@ -38,7 +38,6 @@ export type ResolveResponse = ValueOf<typeof resolveResponseCodec>;
 export const committedOffsetRequestCodec = codec(v1, 'CommittedOffsetRequest', request({ partition: uint32 }));
 export const { encode: encodeCommittedOffsetRequest, decode: decodeCommittedOffsetRequest } = committedOffsetRequestCodec;
 
-/** Leaders that run an earlier release do not send `time`. */
 export const committedOffsetResponseCodec = codec(
   v1,
   'CommittedOffsetResponse',

@@ -42,7 +42,7 @@ export function electionTimeoutTicks({ config, state }: Pick<StepContext, 'confi
 
 /**
  * Whether this node took an election timeout to write its vote, and still waits for that election. It then ignores
- * pre-votes for later terms, like a node with a leader. Earlier releases time out regardless of their disks.
+ * pre-votes for later terms, like a node with a leader, because nodes with faster disks time out before it has voted.
  */
 export function awaitsSlowElection(context: Pick<StepContext, 'config' | 'state'>): boolean {
   const { config, state } = context;

@@ -15,8 +15,8 @@ const EXCLUSIVE = [
 ];
 
 /**
- * A 0.3.0 gateway rejects unknown members, and the part of a position from `~` on. The JSON therefore has `cursor`
- * twice: first the whole position, and last the part before `~`, which is the one that `JSON.parse` keeps.
+ * Callers have stored cursors whose JSON has `cursor` twice: first the whole position, and last its part before `~`.
+ * `JSON.parse` keeps the last, which would pass in another history.
  */
 const WHOLE_POSITION = /^\{"cursor":"([\w.~-]+)",/;
 
@@ -32,10 +32,8 @@ export function nextCursor(request: FastifyRequest, position: string): string {
   const stored = Object.entries(Object(request.query))
     .filter(([name]) => name !== 'cursor')
     .map(([name, value]) => [name, JSON.stringify(value).length > STORED_CHARACTERS_MAX ? null : value]);
-  const [unbound] = position.split('~');
-  if (stored.length === 0 && unbound === position) return position;
-  const members = JSON.stringify({ ...Object.fromEntries(stored), cursor: unbound });
-  return PREFIX + Buffer.from(unbound === position ? members : `{"cursor":"${position}",${members.slice(1)}`).toString('base64url');
+  if (stored.length === 0 && !position.includes('~')) return position;
+  return PREFIX + Buffer.from(JSON.stringify({ ...Object.fromEntries(stored), cursor: position })).toString('base64url');
 }
 
 /** Returns the query with the parameters that its cursor stores, and with the position as `cursor`. Throws INVALID. */

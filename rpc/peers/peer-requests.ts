@@ -74,11 +74,7 @@ export class GrpcPeerRequests implements PeerRequests {
   }
 
   async damagedCopy(node: NodeId, request: { readonly partition: number; readonly index: number }): Promise<DamagedCopy | undefined> {
-    const reply = await this.#reply(node, { kind: 'damaged-copy', ...request });
-    // The peer's version does not support this request.
-    if (reply.kind === 'refused' && reply.refusal.code === 'MALFORMED') return undefined;
-    const answer = unwrapReply(node, reply);
-    return answer.kind === 'damaged-copy' ? answer.copy : undefined;
+    return (await this.#ask(node, { kind: 'damaged-copy', ...request })).copy;
   }
 
   async committedOffset(node: NodeId, partition: number): Promise<number | undefined> {
@@ -152,10 +148,6 @@ export class GrpcPeerRequests implements PeerRequests {
     }
     if (error.code === Status.RESOURCE_EXHAUSTED) {
       return new PeerRequestError('MALFORMED', { node, detail: `sent a reply that is too large: ${error.message}`, cause: error });
-    }
-    if (error.code === Status.UNIMPLEMENTED) {
-      const detail = `at ${address} runs a release that does not support peer requests: upgrade it`;
-      return new PeerRequestError('FAILED', { node, detail, cause: error });
     }
     return new PeerRequestError('UNREACHABLE', { node, detail: `cannot be reached at ${address}: ${error.message}`, cause: error });
   }

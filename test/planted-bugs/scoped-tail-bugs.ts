@@ -137,13 +137,6 @@ export const SCOPED_TAIL_BUGS = {
     replace: '',
     unit: `${SUITE}: a wider grant does not replay what a consumer has passed, and \`moveTo\` does`,
   },
-  'earlier-node-ignores-an-option': {
-    story: 'A tail does not require the protocol of its options, so an earlier node ignores them.',
-    file: `${SDK}/read/tail-stream.js`,
-    find: ', protocolMin: PROTOCOL_FOLLOW }',
-    replace: ' }',
-    unit: 'unit/client-sdk/read/filter: is VERSION_SKEW if every node would ignore one of its options',
-  },
   'payload-is-read-before-the-caller': {
     story: "A consumer does not filter by `callers`, so another caller's invalid payload stops it.",
     file: `${SDK}/derive/follow-options.js`,

@@ -109,8 +109,6 @@ export class FakeNode {
   omitsDigests = false;
   /** False for versions before 0.3.0. */
   acceptsPackedLegs = true;
-  /** False for versions before 0.7.0. */
-  checksRefunds = true;
   /** The first offset that is still in its log, and the index up to which it has no digests. */
   firstOffset = 1;
   digestsCompactedTo = 0;
@@ -248,7 +246,7 @@ export class FakeNode {
     };
   }
 
-  /** Without a script, the node rejects the query as one that its release does not know. */
+  /** Without a script, the node rejects the query as malformed. */
   #accountHandlers() {
     const unknown = { code: status.INVALID_ARGUMENT, details: 'the message cannot be read: the query is missing' };
     return {
@@ -382,7 +380,7 @@ export class FakeNode {
             leader: this.cluster.leader || undefined,
             results,
             acceptsPackedLegs: isFirst && this.acceptsPackedLegs,
-            strictRefunds: isFirst && this.checksRefunds,
+            strictRefunds: isFirst,
           }),
       );
       isFirst = false;

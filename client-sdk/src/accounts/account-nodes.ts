@@ -10,9 +10,7 @@ import type { Cluster } from '../cluster/cluster.ts';
 import type { NodeConnection } from '../cluster/connection.ts';
 import { fittestNodes, isCurrent, NodeChoice } from '../cluster/node-choice.ts';
 
-/** The response that is assumed for a node whose release does not support the read. */
-export const EARLIER_RELEASE: WireRefusal = { kind: 'refused', code: 'NOT_FINALIZED', outcome: 'none' };
-/** Likewise for a statement with data. It is recognized by identity, and reported as VERSION_SKEW. */
+/** Assumed for a node without statements with data. It is recognized by identity, and reported as VERSION_SKEW. */
 export const NO_STATEMENT_DATA: WireRefusal = { kind: 'refused', code: 'NOT_FINALIZED', outcome: 'none' };
 
 type ReadKind = (WireAccountQuery | WireAccountScan)['kind'];

@@ -23,7 +23,7 @@ import { isOfCluster, type ParsedCursor } from '../input/cursor.ts';
 import { checkDigest, checkFork } from '../read/history-mark.ts';
 import { type ResumableRead, readAll } from '../read/resumable-read.ts';
 import { refusalError } from '../submit/refusal-errors.ts';
-import { AccountNodes, EARLIER_RELEASE, NO_STATEMENT_DATA } from './account-nodes.ts';
+import { AccountNodes, NO_STATEMENT_DATA } from './account-nodes.ts';
 
 /** How long a node may first wait to catch up with the leader. Shorter than the timeout of an attempt. */
 const WAIT_MS = 800;
@@ -80,7 +80,6 @@ export async function queryInScope<Kind extends WireAccountAnswer['kind']>(
     isForAnyNode: true,
     busy: BUSY,
     versionSkew: withData ? NO_STATEMENT_DATA : undefined,
-    unimplemented: EARLIER_RELEASE,
     ...(query.kind === 'get' ? {} : { attemptMs: HISTORY_ATTEMPT_MS }),
   } as const;
   const nodes = new AccountNodes(cluster, { partition, kind: query.kind, preferred: what.node });
@@ -155,7 +154,7 @@ export async function* scanAccounts(
     mustLeave: (connection) => waitMs > WAIT_MS && hasBetterNode(cluster, partition, connection),
     maybeHandleRefusal(cause, scope) {
       scope.lastBusy = undefined;
-      if (!(cause instanceof ScanRefused)) return transportError('node', cause).isUnimplemented && nodes.maybeTryOthers(EARLIER_RELEASE);
+      if (!(cause instanceof ScanRefused)) return false;
       if (latest === undefined && cause.refusal.code === 'OVERLOADED') waitMs = Math.min(2 * waitMs, STATE_WAIT_MS_MAX);
       if (latest !== undefined) emptyAttempts = latest.accounts.length + latest.holds.length > 0 ? 0 : emptyAttempts + 1;
       latest = undefined;

@@ -16,24 +16,20 @@ interface ReplayBatch {
 }
 
 interface ReplayResult {
-  readonly answer: ReplayAnswer | typeof UNSUPPORTED;
+  readonly answer: ReplayAnswer;
   /** An earlier attempt has an unknown outcome, so a refusal does not prove that no item has committed. */
   readonly wasResent: boolean;
 }
 
 /**
  * Returns a final refusal, and retries the others. After each slow attempt, it sends only the first half of the items.
- * A leader of an earlier release yields `unsupported`.
  */
 export function replayBatch(ledger: object, batch: ReplayBatch): Promise<ReplayResult> {
   return Reflect.get(ledger, REPLAY)(batch);
 }
 
-const UNSUPPORTED = { kind: 'unsupported' } as const;
-
 export function sendReplay(context: ClientContext, { signal, attemptMs, items, ...batch }: ReplayBatch): Promise<ReplayResult> {
   const { cluster } = context;
-  const unimplemented = { kind: 'refused', code: 'INVALID', outcome: 'none' } as const;
   return withScope(context, { signal, partition: batch.partition }, async (scope) => {
     const answer = await callLeader<Exclude<ReplayAnswer, { kind: 'refused' }>>(cluster, scope, {
       method: 'replay',
@@ -44,8 +40,7 @@ export function sendReplay(context: ClientContext, { signal, attemptMs, items, .
       // `isInDoubt` then describes only the earlier attempts.
       wroteNothing: () => true,
       ...(attemptMs !== undefined && { attemptMs }),
-      unimplemented,
     });
-    return { answer: answer === unimplemented ? UNSUPPORTED : answer, wasResent: scope.isInDoubt };
+    return { answer, wasResent: scope.isInDoubt };
   });
 }

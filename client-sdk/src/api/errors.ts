@@ -6,7 +6,6 @@ import type { AccountDecline, AccountDeclineReason } from '../../protocol/types/
 import type { Denial, Outcome } from '../../protocol/types/common.ts';
 import type { SnapshotPosition } from '../../protocol/types/storage.ts';
 import type { ErrorCode, KeyInput } from './api.ts';
-import { denialInMessage } from './compat.ts';
 import { recognizeCopies } from './error-identity.ts';
 
 interface Meaning {
@@ -263,7 +262,7 @@ export class LedgerlineError extends Error {
     this.code = code;
     this.outcome = details.outcome ?? 'none';
     if (code === 'FORBIDDEN')
-      this.denial = details.denial ?? (details.cause as ErrorDetails | undefined)?.denial ?? denialInMessage(message);
+      this.denial = details.denial ?? (details.cause as ErrorDetails | undefined)?.denial ?? 'role';
     const meaning = (this.denial && DENIAL_MEANINGS[this.denial]) ?? MEANINGS[code];
     this.retryable = meaning.retryable;
     this.hint = hintOf(code, meaning, isPauseError(this) ? { ...details, hint: PAUSED_HINT } : details);

@@ -27,7 +27,6 @@ import {
 import { ledgerService } from '../../protocol/service-definition.ts';
 import type { Denial } from '../../protocol/types/common.ts';
 import type { SnapshotPosition } from '../../protocol/types/storage.ts';
-import { denialInMessage } from '../api/compat.ts';
 import { isOutOfScope } from '../api/errors.ts';
 import { type CallSlot, Channels } from './channels.ts';
 import { DownloadChannel } from './download-channel.ts';
@@ -74,8 +73,6 @@ export class TransportError extends Error {
   readonly isUnavailable: boolean;
   /** The timeout of the call has passed. */
   readonly isTimeout: boolean;
-  /** The node runs a release that lacks this call, or the query in it. */
-  readonly isUnimplemented: boolean;
 
   constructor(address: string, message: string, details: { readonly error?: unknown } = {}) {
     super(`${address}: ${message}`, details.error === undefined ? undefined : { cause: details.error });
@@ -83,7 +80,7 @@ export class TransportError extends Error {
     const error = details.error;
     const metadata = isServiceError(error) ? error.metadata : undefined;
     this.code = statusCodeOf(metadata?.get(CODE_TRAILER)[0]);
-    this.denial = this.code === 'FORBIDDEN' ? (DENIALS[numberIn(metadata, DENIAL_TRAILER) ?? 0] ?? denialInMessage(message)) : undefined;
+    this.denial = this.code === 'FORBIDDEN' ? (DENIALS[numberIn(metadata, DENIAL_TRAILER) ?? 0] ?? 'role') : undefined;
     this.offset = numberIn(metadata, OFFSET_TRAILER);
     this.index = numberIn(metadata, INDEX_TRAILER);
     const snapshot = { index: numberIn(metadata, SNAPSHOT_INDEX_TRAILER), offset: numberIn(metadata, SNAPSHOT_OFFSET_TRAILER) };
@@ -91,13 +88,8 @@ export class TransportError extends Error {
     this.isInvalid = isServiceError(error) && error.code === status.INVALID_ARGUMENT;
     this.isUnavailable = isServiceError(error) && error.code === status.UNAVAILABLE;
     this.isTimeout = isServiceError(error) && error.code === status.DEADLINE_EXCEEDED;
-    this.isUnimplemented =
-      isServiceError(error) && (error.code === status.UNIMPLEMENTED || (this.isInvalid && UNKNOWN_QUERY.test(error.details)));
   }
 }
-
-/** How a node reports a query that its release does not know. */
-const UNKNOWN_QUERY = /the query is missing$/;
 
 function numberIn(metadata: Metadata | undefined, trailer: string): number | undefined {
   const value = Number(metadata?.get(trailer)[0]);
@@ -139,10 +131,6 @@ export function isForbidden(cause: unknown): cause is TransportError {
 /** Whether the call is closed to a scoped caller. The node is healthy, and every other node would refuse it too. */
 export function isDenied(cause: unknown): cause is TransportError {
   return cause instanceof TransportError && isOutOfScope(cause);
-}
-
-export function isUnimplemented(cause: unknown): boolean {
-  return cause instanceof TransportError && cause.isUnimplemented;
 }
 
 /** Wraps the failure of a call in a TransportError for this address. */
@@ -242,7 +230,7 @@ export class NodeConnection {
       this.isFailing = false;
       return response;
     } catch (error) {
-      if (!signal?.aborted && !isUnimplemented(error) && !isDenied(error)) this.isFailing = true;
+      if (!signal?.aborted && !isDenied(error)) this.isFailing = true;
       throw error;
     }
   }

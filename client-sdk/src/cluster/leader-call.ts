@@ -6,7 +6,7 @@ import type { ServerHello } from '../../protocol/hello.ts';
 import { LedgerlineError } from '../api/errors.ts';
 import { type CallScope, READ_RETRY } from './call-scope.ts';
 import { ATTEMPT_MS, type Cluster, LEADER_POLL_MS } from './cluster.ts';
-import { isDenied, isForbidden, isUnimplemented, type NodeConnection, TransportError, type UnaryMethod } from './connection.ts';
+import { isDenied, isForbidden, type NodeConnection, TransportError, type UnaryMethod } from './connection.ts';
 import { overloadOf } from './diagnosis.ts';
 import { hasBetterNode } from './node-choice.ts';
 import { Timer } from './timer.ts';
@@ -53,8 +53,6 @@ export interface LeaderCall<T> {
   readonly busy?: string;
   /** The hint of that OVERLOADED error. */
   readonly busyHint?: string | undefined;
-  /** The response to assume if the node's release does not implement this call. Default: the attempt fails. */
-  readonly unimplemented?: WireRefusal;
   /** The response to assume if the node lacks the protocol version of this call. The node stays usable for others. */
   readonly versionSkew?: WireRefusal | undefined;
   /** For a call that writes: whether this response confirms that the attempt wrote nothing. */
@@ -134,7 +132,6 @@ async function attempt<T extends Tagged>(cluster: Cluster, options: Attempt<T>):
     if (answer.outcome === 'none') scope.isInDoubt = wasInDoubt;
     return isFinal(cluster, answer, { partition: scope.partition, node }) ? answer : undefined;
   } catch (cause) {
-    if (call.unimplemented !== undefined && isUnimplemented(cause)) return call.unimplemented;
     if (call.versionSkew !== undefined && cause instanceof TransportError && cause.code === 'VERSION_SKEW') return call.versionSkew;
     const isWrongCluster = cause instanceof TransportError && cause.code === 'WRONG_CLUSTER';
     const isInvalid = cause instanceof TransportError && cause.isInvalid;

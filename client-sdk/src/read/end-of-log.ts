@@ -14,12 +14,11 @@ export function endOfLog(cluster: Cluster, scope: CallScope, node?: string): Pro
   return node === undefined ? readIndex(cluster, scope).then(({ offset }) => offset) : offsetOfNode(cluster, scope, node);
 }
 
-/**
- * The clock of the leader, whose leadership ReadIndex has confirmed, in milliseconds since 1970. `undefined` if it runs
- * an earlier release.
- */
-export async function clusterTime(cluster: Cluster, scope: CallScope): Promise<number | undefined> {
-  return (await readIndex(cluster, scope)).time;
+/** The clock of the leader, whose leadership ReadIndex has confirmed, in milliseconds since 1970. */
+export async function clusterTime(cluster: Cluster, scope: CallScope): Promise<number> {
+  const { time } = await readIndex(cluster, scope);
+  if (time === undefined) throw scope.failure('PROTOCOL', 'the leader reported no time');
+  return time;
 }
 
 async function readIndex(cluster: Cluster, scope: CallScope): Promise<{ readonly offset: number; readonly time?: number }> {

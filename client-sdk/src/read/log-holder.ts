@@ -1,5 +1,4 @@
-// Finds a node that can serve a read of the log. Nodes compact and are upgraded at different times, and some may keep
-// everything.
+// Finds a node that can serve a read of the log. Nodes compact at different times, and some may keep everything.
 import type { Cluster } from '../cluster/cluster.ts';
 import type { NodeConnection } from '../cluster/connection.ts';
 import { isCurrent } from '../cluster/node-choice.ts';
@@ -60,18 +59,4 @@ function longestHistories(firstOffsets: ReadonlyMap<string, number>, refusedBy: 
   const earliest = Math.min(...firstOffsets.values());
   const nodes = [...firstOffsets].filter(([, first]) => first === earliest).map(([node]) => node);
   return refusedBy !== undefined && nodes.includes(refusedBy) ? [] : nodes;
-}
-
-/** Finds a node that supports a protocol version. `isCertain` is false if a member did not respond. Never rejects. */
-export async function findUpgraded(
-  cluster: Cluster,
-  protocol: number,
-): Promise<{ readonly upgraded: NodeConnection | undefined; readonly isCertain: boolean }> {
-  const hellos = (await cluster.describeAll()).flatMap((description) => description?.hello ?? []);
-  const candidates = hellos.filter((hello) => hello.protocol >= protocol);
-  const chosen = candidates[Math.floor(Math.random() * candidates.length)];
-  return {
-    upgraded: chosen && cluster.connectionTo(chosen.node),
-    isCertain: cluster.members.every((member) => hellos.some(({ node }) => node === member)),
-  };
 }

@@ -1,7 +1,6 @@
 // Reads the log of one partition across streams, nodes and failures. It resumes after the last received offset, buffers
 // a bounded amount for a slow consumer, and reports its state. It yields batches, which log-pages.ts decodes.
 
-import { PROTOCOL_FOLLOW } from '../../protocol/hello.ts';
 import type { WireFilter } from '../../protocol/messages.ts';
 import { publishEvent } from '../api/api-events.ts';
 import type { TailOptions, TailState } from '../api/api-tail.ts';
@@ -18,11 +17,11 @@ import { catchRejection } from '../input/thenables.ts';
 import { Fifo } from '../submit/fifo.ts';
 import { divergedAt } from './ancestry.ts';
 import { checkFork, checkHistory, type HistoryMark, markOf } from './history-mark.ts';
-import { findHolder, findUpgraded } from './log-holder.ts';
+import { findHolder } from './log-holder.ts';
 import { partitionHint } from './partition-hint.ts';
 import type { ReadRights } from './read-rights.ts';
 import { TailProgress } from './tail-progress.ts';
-import { needsFollowProtocol, type ReceivedBatch, SILENCE_MS, TailStream, type TailStreamEvents } from './tail-stream.ts';
+import { type ReceivedBatch, SILENCE_MS, TailStream, type TailStreamEvents } from './tail-stream.ts';
 
 /**
  * The high and low watermarks of the buffer. The stream pauses above the first and resumes below the second. The
@@ -349,29 +348,8 @@ export class TailReader implements TailStreamEvents, Abortable {
       return;
     }
     const { cluster } = this.#options.context;
-    const isEarlierNode = code === 'VERSION_SKEW' ? needsFollowProtocol(this.#options) : refusesScopedTails(cause);
-    if (isEarlierNode) {
-      this.#onEarlierNode(cause).catch((failure: unknown) => this.#reconnect(failure));
-      return;
-    }
     if (!isDenied(cause)) cluster.noteFailure(stream.connection, cause);
     this.#reconnect(cause);
-  }
-
-  /** The node predates `PROTOCOL_FOLLOW`. It is healthy for other calls, and another node may serve this tail. */
-  async #onEarlierNode(cause: unknown): Promise<void> {
-    const { context, partition, tail } = this.#options;
-    const others = tail.node === undefined ? await findUpgraded(context.cluster, PROTOCOL_FOLLOW) : undefined;
-    if (this.#isOver) return;
-    if (others?.upgraded !== undefined) return this.#retry(cause, others.upgraded);
-    const what = needsFollowProtocol(this.#options)
-      ? '`callers`, `accountPrefixes`, `declined` and `assets` need'
-      : 'a scoped caller needs';
-    const message = `to read the log of partition ${partition}, ${what} a node of version 0.4.0 or later`;
-    const skew = new LedgerlineError('VERSION_SKEW', message, { cause, hint: 'upgrade the nodes: `status()` lists their versions' });
-    // During a rolling upgrade, the only upgraded node may be restarting.
-    if (others?.isCertain === false) this.#retry(skew, undefined);
-    else this.#fail(skew);
   }
 
   /** Another node may still retain the entries that this one has compacted. */
@@ -464,9 +442,4 @@ function memoryOf({ transactions, outcomes }: ReceivedBatch): number {
   let bytes = BATCH_BYTES + transactions.length;
   for (const outcome of outcomes ?? []) bytes += outcome.length;
   return bytes;
-}
-
-/** Nodes before `PROTOCOL_FOLLOW` refuse every scoped tail. Only the text distinguishes that from a missing grant. */
-function refusesScopedTails(cause: unknown): boolean {
-  return isDenied(cause) && cause.denial === 'scope' && cause.message.startsWith(`${cause.address}: Tail needs `);
 }

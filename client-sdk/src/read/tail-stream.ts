@@ -2,7 +2,6 @@
 // detects missed heartbeats. tail-reader.ts handles a broken stream.
 import type { ClientReadableStream } from '@grpc/grpc-js';
 import type { WireReadRights } from '../../protocol/codec-rights.ts';
-import { PROTOCOL_FOLLOW } from '../../protocol/hello.ts';
 import type { TailBatch, TailMessage, WireFilter } from '../../protocol/messages.ts';
 import { decodeTailMessage, encodeTailRequest } from '../../protocol/tail-codec.ts';
 import { WireError } from '../../protocol/wire.ts';
@@ -69,11 +68,6 @@ export interface TailStreamOptions {
   readonly events: TailStreamEvents;
 }
 
-/** Whether a node below `PROTOCOL_FOLLOW` would ignore a part of the request. */
-export function needsFollowProtocol({ filter, assets }: Pick<TailStreamOptions, 'filter' | 'assets'>): boolean {
-  return assets || filter?.callers !== undefined || filter?.accountPrefixes !== undefined || filter?.declined === true;
-}
-
 export class TailStream {
   readonly connection: NodeConnection;
   readonly #options: TailStreamOptions;
@@ -107,8 +101,7 @@ export class TailStream {
     const toOffset = options.toOffset === undefined ? undefined : Math.max(options.toOffset, fromOffset);
     this.#toOffset = toOffset;
     this.#next = fromOffset;
-    const hello = needsFollowProtocol(options) ? { ...cluster.hello(), protocolMin: PROTOCOL_FOLLOW } : cluster.hello();
-    const request = encodeTailRequest({ hello, partition, fromOffset, toOffset, filter, omitData, assets });
+    const request = encodeTailRequest({ hello: cluster.hello(), partition, fromOffset, toOffset, filter, omitData, assets });
     this.#stream = connection.openReading('tail', request);
     this.#stream.on('data', (bytes: Buffer) => this.#onData(bytes));
     this.#stream.on('error', (error: unknown) => this.#end(transportError(connection.address, error)));

@@ -5,7 +5,6 @@ import { CONTAINS_REFUND, TOPPED_UP_PAYER } from '../../model/refund-refusals.ts
 import type { WireRefusal } from '../../protocol/codec-parts.ts';
 import type { Writable } from '../../protocol/transaction.ts';
 import type { AccountDecline, AccountDeclineReason } from '../../protocol/types/account-effects.ts';
-import { denialInMessage } from '../api/compat.ts';
 import { type ErrorDetails, LedgerlineError, NEW_ATTEMPT } from '../api/errors.ts';
 
 /** `account` is quoted. */
@@ -101,11 +100,6 @@ const REASONS: Readonly<Record<AccountDeclineReason, Explain>> = {
   ],
 };
 
-/** How earlier releases reject a field of a transaction or of an account operation: before 0.2.0, and since then. */
-const UNKNOWN_FIELD = /^field \d+ is unknown|^(?:the transaction|account operation \d+: [\w ]+) has the unknown field \d+/;
-/** How version 0.3.0 rejects a grant without a key prefix. */
-const MISSING_KEY_PREFIX = /^account operation \d+: `key_prefix` has 0 bytes/;
-
 interface DeclineDetails extends Pick<ErrorDetails, 'key' | 'offset' | 'attempts'> {
   readonly partition: number;
   readonly duplicate: boolean;
@@ -137,15 +131,13 @@ export function declinedKeyError(
  */
 export function maybeAccountRefusal(
   call: Pick<LedgerlineError, 'outcome' | 'attempts' | 'key'> & Pick<Writable, 'accountOperations' | 'annotations'>,
-  { code, detail, offset, denial: reported }: WireRefusal,
+  { code, detail, offset, denial = 'role' }: WireRefusal,
 ): LedgerlineError | undefined {
   const details = { outcome: call.outcome, attempts: call.attempts, key: call.key, offset };
-  const isOldLeader = code === 'INVALID' && [UNKNOWN_FIELD, MISSING_KEY_PREFIX].some((pattern) => pattern.test(detail ?? ''));
-  if (code === 'NOT_FINALIZED' || isOldLeader) {
-    const why = isOldLeader ? 'the leader runs an earlier release' : 'the upgrade of the cluster is not finalized';
+  if (code === 'NOT_FINALIZED') {
     const unknownHint = 'upgrade every node, run `ledgerline upgrade finalize`, then retry with the same key';
     const { features } = FORMATS[formatOfRequest({ operations: call.accountOperations ?? [], annotations: call.annotations })];
-    return new LedgerlineError('NOT_FINALIZED', `${why}: ${features} require \`ledgerline upgrade finalize\``, { ...details, unknownHint });
+    return new LedgerlineError('NOT_FINALIZED', `the upgrade of the cluster is not finalized: ${features} require \`ledgerline upgrade finalize\``, { ...details, unknownHint });
   }
   switch (code) {
     case 'ACCOUNTS_FULL':
@@ -154,7 +146,6 @@ export function maybeAccountRefusal(
       const hint =
         'use a certificate with O=ledgerline-admin or a gateway token with the role admin, or grant this permission to writers in the configuration, then retry with the same key';
       const message = detail ?? 'the role of this client may not open an account that can go below zero, or change a limit or a status';
-      const denial = reported ?? denialInMessage(message);
       return new LedgerlineError(code, message, { ...details, denial, hint: denial === 'role' ? hint : undefined });
     }
     case 'COMPACTED': {

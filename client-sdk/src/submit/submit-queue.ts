@@ -75,7 +75,7 @@ export class SubmitQueue {
     const retries = this.#nextRetries() ?? (this.#sequences.size === 0 ? undefined : this.#nextSequences());
     if (retries !== undefined) return retries;
     for (let message = this.#shift(); message !== undefined; message = this.#shift()) {
-      const remaining = message.calls.every(isOpen) ? message : this.filter(message, isOpen);
+      const remaining = message.calls.every(isOpen) ? message : this.#withoutCompleted(message);
       if (remaining.calls.length > 0) return remaining;
     }
     return undefined;
@@ -153,12 +153,9 @@ export class SubmitQueue {
     return this.backlog.hasWork() || this.#newest !== undefined || this.#full.size + this.#retries.size + this.#sequences.size > 0;
   }
 
-  /** Returns a message of the wanted calls. It calls `isWanted` once for each. */
-  filter(message: SubmitMessage, isWanted: (call: SubmitCall) => boolean): SubmitMessage {
-    const wanted = message.calls.filter(isWanted);
-    if (wanted.length === message.calls.length) return message;
+  #withoutCompleted(message: SubmitMessage): SubmitMessage {
     const remaining = new OutgoingMessage(message.bytes, this.#buffers);
-    for (const call of wanted) remaining.copy(call);
+    for (const call of message.calls) if (isOpen(call)) remaining.copy(call);
     return remaining;
   }
 }

@@ -13,7 +13,6 @@ import { SendWindow } from './send-window.ts';
 import type { SubmitCall, SubmitMessage } from './submit-call.ts';
 import { SubmitQueue } from './submit-queue.ts';
 import { RESULT_TIMEOUT_MS, SLICE_CALLS, type SubmitResults, SubmitStream, type SubmitStreamEvents } from './submit-stream.ts';
-import { maybeFailUncheckedRefund } from './unchecked-refunds.ts';
 
 /**
  * The maximum transactions and bytes in flight; further calls are queued. This is half of a node's queue, so that one
@@ -194,10 +193,8 @@ export class SubmitSender implements SubmitStreamEvents {
     while (hasCapacity(stream)) {
       const message = this.#window.isLimited ? this.#nextLimited(stream) : this.queue.next();
       if (message === undefined) return;
-      const sendable = stream.ignoresStrictRefunds ? this.queue.filter(message, (call) => !maybeFailUncheckedRefund(call)) : message;
-      if (sendable.calls.length === 0) continue;
       this.#window.beforeSend(stream);
-      stream.send(sendable);
+      stream.send(message);
     }
     // Calls that wait for the capacity of the stream can also wait too long.
     if (stream.outstanding >= OUTSTANDING_MAX) this.#window.limit();

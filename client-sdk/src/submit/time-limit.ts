@@ -1,7 +1,7 @@
 // The errors of a submit that has a `commitBefore` (docs/node-sdk.md).
 
 import type { WireRefusal } from '../../protocol/codec-parts.ts';
-import type { ErrorCode, KeyInput } from '../api/api.ts';
+import type { KeyInput } from '../api/api.ts';
 import { LedgerlineError } from '../api/errors.ts';
 import type { InDoubtKeys } from './in-doubt-keys.ts';
 
@@ -15,13 +15,7 @@ export interface TimeLimit {
 interface RejectedCall {
   readonly key: KeyInput;
   readonly attempts: number;
-  error(code: ErrorCode, message: string, cause?: unknown, hint?: string): LedgerlineError;
 }
-
-/** The error with which earlier releases reject `Transaction.commit_before`. */
-const UNKNOWN_FIELD = 'field 9 is unknown';
-
-export const UPGRADE_HINT = 'upgrade all nodes, then retry with the same key: an earlier call may have committed under it';
 
 /** The error for a rejection that concerns the time limit, or `undefined` for any other. */
 export function maybeTimeLimitError(
@@ -30,9 +24,6 @@ export function maybeTimeLimitError(
   refusal: WireRefusal,
   keys: InDoubtKeys,
 ): LedgerlineError | undefined {
-  // A leader on an earlier release has not checked the key, so its rejection does not resolve earlier attempts.
-  if (refusal.code === 'INVALID' && refusal.detail?.startsWith(UNKNOWN_FIELD) === true)
-    return call.error('VERSION_SKEW', 'the leader runs an earlier release, which cannot enforce `commitBefore`', undefined, UPGRADE_HINT);
   if (refusal.code !== 'TOO_LATE') return undefined;
   // The rejection is final for every attempt that has no later limit, which includes all attempts of this call.
   return new LedgerlineError('TOO_LATE', `the cluster's time has reached \`commitBefore\`, ${new Date(limit.commitBefore).toJSON()}`, {

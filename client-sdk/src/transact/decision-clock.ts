@@ -2,10 +2,10 @@
 // prefetched only for transaction types whose functions have used it before. The first run that uses it is restarted.
 import type { CallOptions } from '../api/api.ts';
 
-/** `not-fetched`: the type has not used the time yet. `unsupported`: the leader runs an earlier release. */
-export type RunTime = number | 'not-fetched' | 'unsupported';
+/** `not-fetched`: the type has not used the time yet. */
+export type RunTime = number | 'not-fetched';
 
-type FetchTime = (options: CallOptions & { readonly partition: number }) => Promise<number | undefined>;
+type FetchTime = (options: CallOptions & { readonly partition: number }) => Promise<number>;
 
 /** The number of types that are remembered. A service has few, and evicting one only costs another restart. */
 const TYPES_MAX = 1_000;
@@ -27,7 +27,7 @@ export class DecisionClock {
     this.#types.add(type);
   }
 
-  async fetch(options: Parameters<FetchTime>[0]): Promise<RunTime> {
-    return (await this.#fetch(options)) ?? 'unsupported';
+  fetch(options: Parameters<FetchTime>[0]): Promise<number> {
+    return this.#fetch(options);
   }
 }

@@ -23,7 +23,6 @@ import { invalid, LedgerlineError } from '../api/errors.ts';
 import { copyBytes } from '../input/copy-input.ts';
 import { checkCommitBefore, checkDelta, stateKey } from '../input/transaction-input.ts';
 import { openOperations, singleOperation, transferOperations } from '../submit/account-input.ts';
-import { UPGRADE_HINT } from '../submit/time-limit.ts';
 import type { RunTime } from './decision-clock.ts';
 import { type RunReads, SnapshotInvalidated } from './run-reads.ts';
 
@@ -146,13 +145,8 @@ export class RunContext implements Decision, RowsDecision {
     if (typeof this.#time === 'number') return this.#time;
     if (this.#isRefused) throw new DecisionRefused();
     this.#checkOpen();
-    if (this.#time === 'not-fetched') {
-      this.#needsTime = true;
-      throw new TimeNeeded();
-    }
-    const message = 'the leader runs an earlier release, which does not provide `decision.now`';
-    this.#failure ??= new LedgerlineError('VERSION_SKEW', message, { hint: UPGRADE_HINT });
-    throw this.#failure;
+    this.#needsTime = true;
+    throw new TimeNeeded();
   }
 
   /** The function used `now` before the time was fetched, so the result of this run must be discarded. */

@@ -56,11 +56,8 @@ export async function runClosePeriod(args: ArgumentsOf<typeof CLOSE_PERIOD>, con
   const { key } = args;
   if (key === undefined) throw usageError('--key is missing', 'give an idempotency key, e.g. --key close-2026-01');
   const readBoundary = async ({ accounts, signal, timeZone }: AccountsContext) => {
-    // A node of an earlier release reports the boundary only in the transaction. The write has committed, so a failed
-    // read must not fail the command.
-    const read = async () =>
-      (await accounts.totals({ signal })).closedBefore ?? (await accounts.transaction(key, { signal }))?.closedBefore;
-    const closedBefore = await read().catch(() => undefined);
+    // The write has committed, so a failed read must not fail the command.
+    const closedBefore = (await accounts.totals({ signal }).catch(() => undefined))?.closedBefore;
     const remark =
       closedBefore === undefined ? ' or later: the boundary in force could not be read' : laterRemark(closedBefore, before.getTime());
     return { json: { closedBefore }, line: `closed before ${timeText(closedBefore ?? before.getTime(), timeZone)}${remark}` };
@@ -77,7 +74,6 @@ async function previewClose(before: number, { accounts, render, signal, timeZone
     [
       ...(current === undefined ? [] : [`now closed before ${timeText(current, timeZone)}`]),
       `would be closed before ${timeText(closedBefore, timeZone)}${laterRemark(closedBefore, before)}`,
-      ...(current === undefined ? ['no earlier close is reported, but nodes before version 0.4.0 report none'] : []),
       'dry run: nothing was sent',
     ].join('\n'),
   );

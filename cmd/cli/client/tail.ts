@@ -94,7 +94,7 @@ export async function runTail(args: TailArguments, context: Context): Promise<Ex
       // A cursor is validated even if no transaction follows it.
       if (to === undefined || to >= plan.from || plan.after !== undefined) {
         const addsAssets = isReadByPerson(client) && plan.assets === undefined;
-        for await (const transaction of addsAssets ? readWithAssets(client, plan) : readFromBeginning(client, plan))
+        for await (const transaction of readFromBeginning(client, addsAssets ? { ...plan, assets: true } : plan))
           records.record(transactionJson(transaction), () => transactionLines(transaction, context.timeZone, truncation));
       } else if (client.isScoped) await checkGrant(client, plan, to);
       return context.signal.aborted ? EXIT.interrupted : EXIT.ok;
@@ -107,20 +107,6 @@ export async function runTail(args: TailArguments, context: Context): Promise<Ex
 /** A person gets amounts as decimals. A script gets the smallest unit, unless it requests the assets. */
 function isReadByPerson({ isStdoutTerminal, render }: ClientContext): boolean {
   return isStdoutTerminal === true && render.format === 'table';
-}
-
-/** Reads without assets if the nodes are too old to report them. */
-async function* readWithAssets(client: TailClient, plan: TailPlan): AsyncGenerator<CommittedTransaction> {
-  let hasYielded = false;
-  try {
-    for await (const transaction of readFromBeginning(client, { ...plan, assets: true })) {
-      hasYielded = true;
-      yield transaction;
-    }
-  } catch (error) {
-    if (hasYielded || !LedgerlineError.is(error) || error.code !== 'VERSION_SKEW') throw error;
-    yield* readFromBeginning(client, plan);
-  }
 }
 
 /**

@@ -39,8 +39,7 @@ export class PredictedDeclines {
       const rows = items
         .filter((item) => item.kind === 'row')
         .filter(({ legs, unknownAccount }) => legs.length > 0 && unknownAccount === undefined);
-      const earliest = rows.reduce((min, { effectiveAt = min }) => Math.min(min, effectiveAt), Number.POSITIVE_INFINITY);
-      await this.#period.load(earliest, this.#file.assets.anyAccount());
+      if (rows.some(({ effectiveAt }) => effectiveAt !== undefined)) await this.#period.load(this.#file.assets.anyAccount());
       const suspects = rows.filter((row) => this.#predict(row) !== undefined).values();
       const work = async (): Promise<void> => {
         for (const { key } of suspects) if (await isUnused(key, this.#file, this.#client)) this.#unusedKeys.add(key);

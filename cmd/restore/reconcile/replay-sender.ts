@@ -79,7 +79,6 @@ export class ReplaySender {
       );
       hadTimeout ||= wasResent;
       if (wasResent) this.#inDoubtThrough = Math.max(this.#inDoubtThrough, firstOffset + batch.length - 1);
-      if (answer.kind === 'unsupported') throw unsupportedError(partition);
       if (answer.kind === 'refused' && answer.code !== 'SEEN_AHEAD') return this.#handleRefusal(batch[0], answer);
       const lastOffset = answer.kind === 'replayed' ? firstOffset + answer.count - 1 : (answer.offset ?? 0);
       // A comparison sees only committed transactions.
@@ -180,11 +179,4 @@ export function stoppedError(
   };
   const hint = hints[code] ?? `${exclude}, or let its service resubmit it. Then run this command again`;
   return new CommandError(`cannot replay ${name} of offset ${transaction.offset}: ${cause}`, { code, hint });
-}
-
-export function unsupportedError(partition: number): CommandError {
-  return new CommandError(`the leader of partition ${partition} runs a version that cannot replay`, {
-    code: 'VERSION_SKEW',
-    hint: 'upgrade the restored nodes to the version of this command',
-  });
 }

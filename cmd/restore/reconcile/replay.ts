@@ -22,7 +22,6 @@ import {
   missingText,
   ReplaySender,
   stoppedError,
-  unsupportedError,
 } from './replay-sender.ts';
 import { notPausedError, RUN_AGAIN } from './restored-log.ts';
 
@@ -30,10 +29,9 @@ import { notPausedError, RUN_AGAIN } from './restored-log.ts';
 const IDLE_PASSES_MAX = 3;
 const NO_ORIGINALS: ReadonlyMap<number, TransactionKey> = new Map();
 
-/** Throws unless the leader can replay, and the caller may. It writes nothing. */
+/** Throws unless the caller may replay. It writes nothing. */
 export async function checkCanReplay(partition: number, { ledger, signal }: ReconcileContext): Promise<void> {
-  if ((await replayBatch(ledger, { partition, firstOffset: 0, items: [], signal })).answer.kind === 'unsupported')
-    throw unsupportedError(partition);
+  await replayBatch(ledger, { partition, firstOffset: 0, items: [], signal });
 }
 
 /** Adds to the counts. Leaves the index of the restored log up to date. */

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { Ledgerline } from '@ledgerline/client';
 import { isOutdatedNode } from '@ledgerline/client/internal';
+import { VERSION } from '../../../rpc/version.ts';
 import { encodeTransaction } from '@ledgerline/client/internal';
 import { LIMITS } from '../../support/fake-log.ts';
 import { FakeCluster } from '../../support/fake-server.ts';
@@ -283,8 +284,8 @@ describe('calls', () => {
           digestIndex: 4,
           joint: undefined,
           nodes: [
-            { id: 'n1', role: 'leader', last: 5, applied: 5, digest, storage: cluster.node('n1').storage },
-            { id: 'n2', role: 'follower', last: 4, applied: 4, digest, storage: cluster.node('n2').storage },
+            { id: 'n1', role: 'leader', last: 5, applied: 5, digest, storage: cluster.node('n1').storage, version: VERSION },
+            { id: 'n2', role: 'follower', last: 4, applied: 4, digest, storage: cluster.node('n2').storage, version: VERSION },
             { id: 'n3', role: 'unreachable', last: 0, applied: 0, digest: '', storage: undefined },
           ],
         },

@@ -1,11 +1,9 @@
-// Every cause of FORBIDDEN: the field that decides what a client does, and the phrases that released clients match.
+// Every cause of FORBIDDEN, and the field that decides what a client does.
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { type Denial, Ledgerline, LedgerlineError, type OnBehalfOf } from '@ledgerline/client';
 import * as sdk from '@ledgerline/client/internal';
-import { denialInMessage } from '#client-sdk/dist/src/api/compat.js';
 import { memoryLedger } from '../../../cmd/testkit/index.ts';
-import { forbidden } from '../../../consensus/accounts/grant-checks.ts';
 import { CLIENT_ROLES } from '../../../rpc/clients/client-roles.ts';
 import { ClientServer } from '../../../rpc/clients/client-server.ts';
 import { Problem, problemResponse } from '../../../rpc/http/problem.ts';
@@ -30,13 +28,6 @@ const EFFECTS: Readonly<Record<Denial, readonly [boolean, number]>> = {
 const PAYMENT = { key: 'card:1', from: 'a', to: 'b', amount: 1n };
 const cleanups = new Cleanups();
 after(() => cleanups.run());
-
-/** What the SDK and the gateway of version 0.3.0 conclude. These patterns are released, so they must not change. */
-function releasedEffects(message: string): readonly [boolean, number] {
-  const retryable = !/the scoped caller '|has the role scoped|has O=ledgerline-scoped|the certificate of the proxy '/.test(message);
-  if (/the certificate of the caller '.*', or its CA, was revoked/.test(message)) return [retryable, 401];
-  return [retryable, /the certificate of '[^']*' (?!has O=|has the role )|requires a client certificate/.test(message) ? 503 : 403];
-}
 
 function effectsOf(error: LedgerlineError): readonly [boolean, number] {
   return [error.retryable, problemResponse(error, { isWrite: true }).document.status];
@@ -80,13 +71,12 @@ test('a node reports whose rights are insufficient, in a field and in the phrase
     };
     const error = await failureOf(attempt());
     const { message } = error;
-    assert.deepEqual([error.denial, denialInMessage(message)], [denial, denial], message);
-    assert.deepEqual([effectsOf(error), releasedEffects(message)], [EFFECTS[denial], EFFECTS[denial]], message);
+    assert.equal(error.denial, denial, message);
+    assert.deepEqual(effectsOf(error), EFFECTS[denial], message);
     assert.match(message, blamed);
     assert.match(error.hint, /an earlier attempt may have committed/);
     if (denial.endsWith('proxy')) assert.match(problemResponse(error, { isWrite: true }).document.hint, /give the gateway a certificate/);
   }
-  assert.deepEqual(releasedEffects(forbidden('cards').detail ?? ''), EFFECTS.scope);
 });
 
 test('the field decides, whatever the message is', () => {

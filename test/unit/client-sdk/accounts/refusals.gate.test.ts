@@ -70,38 +70,6 @@ describe('account writes', () => {
     assert.deepEqual([node.submitMessages.slice(0, 2), transfer.offset, node.submits], [[4, 1], 1, 8]);
   });
 
-  test('the refusal of an earlier release is NOT_FINALIZED, and names the command', async () => {
-    cluster.node('n1').submitScript = () => refused('INVALID', { detail: 'field 10 is unknown, repeated or out of order' });
-    const { code, message, hint } = await failureOf(ledger.accounts().open(OPEN));
-    assert.equal(code, 'NOT_FINALIZED');
-    for (const text of [message, hint]) assert.match(text, /ledgerline upgrade finalize/);
-  });
-
-  test('a field that the leader does not know is NOT_FINALIZED, and does not affect other calls', async () => {
-    const accounts = ledger.accounts();
-    const unknown = (where: string, field: number) => `${where} has the unknown field ${field} (wire type 0): remove it`;
-    const calls: [string, () => Promise<unknown>][] = [
-      [unknown('the transaction', 12), () => accounts.transfer({ key: 'a', ...PAY, effectiveAt: new Date(0) })],
-      [unknown('account operation 0: the leg', 5), () => accounts.transfer({ key: 'b', ...PAY, force: true })],
-      [unknown('account operation 0: it', 8), () => accounts.closePeriod({ key: 'c', before: new Date(0) })],
-      [
-        'field 13 is unknown, repeated or out of order',
-        () =>
-          ledger
-            .begin({ type: 't', tags: { a: 'b' } })
-            .put('k', 'v')
-            .commit(),
-      ],
-    ];
-    for (const [detail, call] of calls) {
-      const answers = [refused('INVALID', { detail })];
-      cluster.node('n1').submitScript = () => answers.shift();
-      const [error] = await Promise.all([failureOf(call()), ledger.submit({ type: 'plain', data: '' })]);
-      assert.deepEqual([error.code, error.outcome], ['NOT_FINALIZED', 'none']);
-      assert.match(error.message, /earlier release: tags, value dates/);
-    }
-  });
-
   test('a value date in the future does not settle an earlier attempt, even without account operations', async () => {
     const future = refused('INVALID', { detail: "`effectiveAt` is more than a minute after the cluster's time" });
     const answers = [future, LOST, future];
@@ -211,7 +179,7 @@ describe('account writes', () => {
   });
 
   for (const [messageMs, messages] of [
-    [204, [1_024, 4_096, 3_072, 8]],
+    [204, [1_024, 7_168, 8]],
     [205, [...Array(8).fill(1_024), 8]],
   ] as const) {
     test(`a list of 8,200 takes ${messages.length} messages if each is answered in ${messageMs} ms`, async (t) => {

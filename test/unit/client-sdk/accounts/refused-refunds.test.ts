@@ -61,15 +61,3 @@ test('the plain reversal of a dispute names `reinstate`, which makes the payment
   await accounts.reverse({ ...won, reinstate: true });
   assert.deepEqual((await accounts.transaction('sale'))?.reversible, [1000n]);
 });
-
-describe('a leader that does not confirm `strict_refunds`', () => {
-  let cluster: FakeCluster;
-  let ledger: Ledgerline;
-  eachWithCluster((world) => ({ cluster, ledger } = world));
-
-  test('is sent no refund by amount', async () => {
-    for (const id of ['n1', 'n2', 'n3']) cluster.node(id).checksRefunds = false;
-    const refused = { code: 'VERSION_SKEW', outcome: 'unknown', attempts: 0, hint: /same key/ };
-    await assert.rejects(ledger.accounts().reverse({ key: 'refund', of: 'pay', amount: 1n }), refused);
-  });
-});

@@ -1,4 +1,4 @@
-// Account reads against scripted nodes: the choice of node, resumed reports, and nodes of an earlier release.
+// Account reads against scripted nodes: the choice of node, and resumed reports.
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import type { Accounts } from '@ledgerline/client';
@@ -103,10 +103,4 @@ describe('account reads', () => {
     );
   });
 
-  test('a query that a node does not know goes to the others, and then is NOT_FINALIZED', async () => {
-    for (const read of [() => accounts.transaction('k'), () => accounts.getHold('h'), () => accounts.totals({ asOf: 1 })])
-      await assert.rejects(read(), { code: 'NOT_FINALIZED', attempts: 3, message: /past reports are not enabled/ });
-    cluster.node('n3').accountReadScript = () => ({ kind: 'transactions', transactions: [], rest: undefined });
-    assert.equal(await accounts.transaction('k'), undefined);
-  });
 });

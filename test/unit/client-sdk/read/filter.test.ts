@@ -60,24 +60,6 @@ describe('a tail with a filter', () => {
     return offsetsOf(await allOf(ledger.tail({ to: cluster.log.transactions.length, ...options })));
   }
 
-  test('is VERSION_SKEW if every node would ignore one of its options', async () => {
-    write({});
-    cluster.protocol = 2;
-    assert.deepEqual(await offsets({ types: ['other'] }), [1]);
-    for (const options of [{ callers: ['cards'] }, { accountPrefixes: ['shops:'] }, { declined: true }, { assets: true }])
-      await assert.rejects(offsets(options), { code: 'VERSION_SKEW', message: /partition 1.*0\.4\.0/ });
-  });
-
-  test('waits for a node that is down, which may be the only upgraded one, and reports why', async () => {
-    write({});
-    cluster.protocol = 2;
-    cluster.node('n3').stop();
-    const onState = (state: TailState): void => {
-      if (state.kind === 'reconnecting' && /0\.4\.0/.test(String(state.cause))) cluster.protocol = 3;
-    };
-    assert.deepEqual(await offsets({ declined: true, onState }), [1]);
-  });
-
   test('asks for `data: false` on every stream, and discards the content if the nodes send it anyway', async () => {
     write({ type: 'a' }, {}, {}, { type: 'a' }, {}, {}, { type: 'a' });
     const nodes = [...cluster.nodes.values()];

@@ -362,13 +362,11 @@ describe('a bulk attempt', () => {
   });
 
   const SPLITS = [
-    [2, 10_000, [1_024, 4_096, 3_072, 4_096, 4_096]],
-    [3, 10_000, [1_024, 7_168, 8_192]],
-    [3, 9_999, [1_024, 4_096, 3_072, 1_024, 4_096, 3_072]],
+    [10_000, [1_024, 7_168, 8_192]],
+    [9_999, [1_024, 4_096, 3_072, 1_024, 4_096, 3_072]],
   ] as const;
-  for (const [protocol, deadlineMs, messages] of sized({ quick: [SPLITS[1]], full: [...SPLITS] })) {
-    test(`two lists take messages of ${messages} in protocol version ${protocol}, with a deadline of ${deadlineMs} ms`, async (t) => {
-      cluster.protocol = protocol;
+  for (const [deadlineMs, messages] of sized({ quick: [SPLITS[0]], full: [...SPLITS] })) {
+    test(`two lists take messages of ${messages}, with a deadline of ${deadlineMs} ms`, async (t) => {
       const { ledger, log } = await prepare(({ commit }) => commit(), deadlineMs);
       let now = performance.now();
       t.mock.method(performance, 'now', () => now);
@@ -383,7 +381,6 @@ describe('a bulk attempt', () => {
   }
 
   test('a large message that fails quickly does not let the next list begin large', async (t) => {
-    cluster.protocol = 3;
     const { ledger } = await prepare(({ item, commit }) => (item >= 1_024 && item < 6_000 ? refused('FORBIDDEN') : commit()));
     const now = performance.now();
     t.mock.method(performance, 'now', () => now);

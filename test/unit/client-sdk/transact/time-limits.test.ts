@@ -188,11 +188,6 @@ describe('a refusal as too late', () => {
     );
   });
 
-  test('differs from the refusal of a released leader, which settles no attempt', async () => {
-    answerWith(LOST, { kind: 'refused', code: 'INVALID', outcome: 'none', detail: 'field 9 is unknown, repeated or out of order' });
-    const { code, outcome } = await failureOf(scripted.ledger.submit(late));
-    assert.deepEqual([code, outcome], ['VERSION_SKEW', 'unknown']);
-  });
 });
 
 test('a limit that is invalid, misspelt or in the wrong place is refused, never ignored', async (t) => {

@@ -63,18 +63,20 @@ for (const [name, list] of Object.entries(STATEMENTS)) {
   });
 }
 
-test('the `next` of every list route is refused in another history, and a 0.3.0 gateway can read it', async () => {
+test('the `next` of every list route is refused in another history, also in the form that 0.8.0 issued', async () => {
   const routes = ROUTES.filter(({ query }) => query instanceof z.ZodObject && 'cursor' in query.shape);
   const variants = ['/v1/accounts?asOf=5&', '/v1/account-tree?asOf=5&', '/v1/accounts/shop/statement?by=effectiveAt&'];
   const required = (path: string) => (path === '/v1/movements' ? 'since=2020-01-01T00:00:00Z&until=2021-01-01T00:00:00Z&' : '');
   for (const url of [...routes.map(({ path }) => `${path.replace('{id}', 'shop')}?${required(path)}`), ...variants]) {
     const { next } = (await own.api.get(`${url}limit=1`)).json;
     assertProblem(await other.api.get(`${url}cursor=${next}`), [409, 'OTHER_HISTORY']);
-    const released = JSON.parse(Buffer.from(next.slice('q1-'.length), 'base64url').toString());
-    assert.doesNotMatch(released.cursor, /~/);
+    const { cursor, ...query } = JSON.parse(Buffer.from(next.slice('q1-'.length), 'base64url').toString());
+    const members = JSON.stringify({ ...query, cursor: cursor.split('~')[0] }).slice(1);
+    const doubled = `q1-${Buffer.from(`{"cursor":"${cursor}",${members}`).toString('base64url')}`;
+    assertProblem(await other.api.get(`${url}cursor=${doubled}`), [409, 'OTHER_HISTORY']);
     const { items } = (await own.api.get(`${url}cursor=${next}`)).json;
     assert.equal(items.length, 1, url);
-    assert.deepEqual((await own.api.get(`${url.split('?')[0]}?${new URLSearchParams(released)}`)).json.items, items);
+    assert.deepEqual((await own.api.get(`${url}cursor=${doubled}`)).json.items, items);
   }
 });
 

@@ -353,29 +353,6 @@ test('the server rejects a garbage request, and the client rejects a garbage rep
   await failsWith('MALFORMED', /sent a malformed reply/, () => asking(t, port).logEnd(N2, 1));
 });
 
-test('a peer of an older release is reported as such', async (t) => {
-  const old = new Server();
-  old.addService({ introduce: peerService.introduce }, { introduce: () => undefined });
-  const port = await new Promise<number>((resolve) => {
-    old.bindAsync('127.0.0.1:0', ServerCredentials.createInsecure(), (_, bound) => resolve(bound));
-  });
-  t.after(() => old.forceShutdown());
-  await failsWith('FAILED', /does not support peer requests: upgrade it/, () => asking(t, port).logEnd(N2, 1));
-});
-
-test('a peer whose release has no request for damaged copies counts as having none', async (t) => {
-  const detail = 'the question cannot be read: a question of an unknown kind';
-  const reply = encodeAskReply({ kind: 'refused', refusal: { code: 'MALFORMED', detail } });
-  const old = new Server();
-  old.addService({ ask: peerService.ask }, { ask: (_: unknown, done: (error: null, value: Buffer) => void) => done(null, reply) });
-  const port = await new Promise<number>((resolve) => {
-    old.bindAsync('127.0.0.1:0', ServerCredentials.createInsecure(), (_, bound) => resolve(bound));
-  });
-  t.after(() => old.forceShutdown());
-  assert.equal(await asking(t, port).damagedCopy(N2, { partition: 1, index: 5 }), undefined);
-  await failsWith('REFUSED', /unknown kind/, () => asking(t, port).snapshots(N2, 1));
-});
-
 test('a leader that is not yet in the member list is queried at its announced address, and a removed member is not queried', async (t) => {
   const { server } = await answeringAt(t);
   const book = new PeerDirectory(N1, [{ id: N2, incarnation: '2'.repeat(32), peerAddress: '127.0.0.1:1', memberSince: 0 }]);

@@ -16,6 +16,11 @@ class StubAccounts {
   /** The calls that could write, including those that repeat an earlier one. */
   writes = 0;
 
+  /** No period is closed. */
+  async totals() {
+    return {};
+  }
+
   async get(ids: string | readonly string[]) {
     return typeof ids === 'string' ? this.byId.get(ids) : ids.map((id) => this.byId.get(id));
   }

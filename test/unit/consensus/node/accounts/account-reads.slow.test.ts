@@ -241,11 +241,7 @@ test('reads are NOT_FINALIZED only if no node can answer', async (t) => {
   assert.equal((await run(mixed.get('a')))?.id, 'a');
   assert.equal((await run(collect(mixed.list()))).length, 5);
 
-  // These nodes have neither call, like those of the earlier releases.
-  const released = await FakeCluster.start(2);
-  t.after(() => released.stop());
-  await using ledger = await Ledgerline.connect(released.url);
-  for (const accounts of [await connect([leader, follower], () => unfinalized), ledger.accounts()]) {
+  const accounts = await connect([leader, follower], () => unfinalized);
     const reads = [
       () => accounts.get('a'),
       () => accounts.totals(),
@@ -253,7 +249,6 @@ test('reads are NOT_FINALIZED only if no node can answer', async (t) => {
       () => collect(accounts.holds('a')),
     ];
     for (const read of reads) await assert.rejects(run<unknown>(read()), { code: 'NOT_FINALIZED', message: /ledgerline upgrade finalize/ });
-  }
 });
 
 test('bulk reads of accounts are reported for the audit log, and a lookup of a few is not', async (t) => {
