@@ -1,5 +1,4 @@
-// Determines whose role is insufficient for a call: that of the caller, or that of its proxy. Clients up to version
-// 0.3.0 match phrases of these messages: see `Denial` in client.proto.
+// Determines whose role is insufficient for a call: that of the caller, or that of its proxy.
 import type { Denial } from '#protocol';
 import { isPermitted, organizationOf, type Permission, type Role } from './roles.ts';
 

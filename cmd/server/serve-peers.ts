@@ -14,7 +14,7 @@ import { PeerDirectory } from '../../rpc/peers/peer-directory.ts';
 import { GrpcPeerRequests } from '../../rpc/peers/peer-requests.ts';
 import type { PeerServer } from '../../rpc/peers/peer-server.ts';
 import type { OwnMembership } from '../../rpc/peers/peer-service.ts';
-import { GrpcPeerTransport } from '../../rpc/peers/peer-transport.ts';
+import { type PeerTransportOptions, PipePeerTransport } from '../../rpc/peers/peer-transport.ts';
 import type { NodeFormat } from './node-format.ts';
 
 export interface PeersOptions {
@@ -22,6 +22,7 @@ export interface PeersOptions {
   readonly genesis: Genesis;
   readonly directory: Pick<DataDirectory, 'identity' | 'joined'>;
   readonly format: NodeFormat;
+  readonly introducer: PeerTransportOptions['introducer'];
   readonly credentials: ChannelCredentials;
   readonly log: LogRpc;
   /** Called when messages to `node` were lost. */
@@ -34,7 +35,7 @@ export interface PeersOptions {
 /** After `logsOpen`, dials the members recorded in the data directory. After `serve`, dials the current members. */
 export class Peers {
   readonly requests: GrpcPeerRequests;
-  readonly transport: GrpcPeerTransport;
+  readonly transport: PipePeerTransport;
   readonly #options: PeersOptions;
   readonly #peerList: PeerDirectory;
   #view: () => MembersView;
@@ -61,8 +62,9 @@ export class Peers {
     };
     this.requests = new GrpcPeerRequests(dialing);
     this.#runId = randomBytes(8).toString('hex');
-    this.transport = new GrpcPeerTransport({
+    this.transport = new PipePeerTransport({
       ...dialing,
+      introducer: options.introducer,
       logEnds: () => this.#ownLogEnds(),
       log: (event) => {
         if (event.kind === 'peer-connected') removal.clearRejection(event.node);

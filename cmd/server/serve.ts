@@ -505,6 +505,7 @@ async function startNode(
     genesis,
     directory,
     format,
+    introducer: () => formingDriver.introducer(),
     credentials: tls.dial,
     log: (event) => logEvent(log, event),
     unreachable: (other) => node?.unreachable(other),

@@ -2,7 +2,6 @@
 // LevelDB that the node calls, so it needs neither root nor an option of the server.
 import { EventEmitter, once } from 'node:events';
 import fs from 'node:fs';
-import http2 from 'node:http2';
 import { syncBuiltinESMExports } from 'node:module';
 import { Socket } from 'node:net';
 import type { Writable } from 'node:stream';
@@ -10,10 +9,10 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Level } from 'level';
 import { IMPAIRED_MESSAGE, type Impairment } from './agent-protocol.ts';
 
-/** The first bytes of a pipe, and the end of the path of a gRPC stream, as in peer.proto. */
+/** The first bytes of a pipe, as in peer.proto. */
 const LANES = [
-  { lane: 'bulk', preamble: Buffer.from('LLPEER1B'), method: '/Bulk' },
-  { lane: 'control', preamble: Buffer.from('LLPEER1C'), method: '/Control' },
+  { lane: 'bulk', preamble: Buffer.from('LLPEER1B') },
+  { lane: 'control', preamble: Buffer.from('LLPEER1C') },
 ] as const;
 
 /** Replaces a method. `proceed` calls the original with the same receiver and arguments. */
@@ -87,16 +86,6 @@ export class Impairments {
       const found = LANES.find(({ preamble }) => Buffer.isBuffer(bytes) && preamble.equals(bytes));
       if (found !== undefined) this.#controlLane(socket, found.lane, socket.remotePort);
       return write();
-    });
-    wrap(http2, 'connect', (connect: () => http2.ClientHttp2Session) => {
-      const session = connect();
-      wrap(session, 'request', (request: () => Writable, [headers]) => {
-        const stream = request();
-        const found = LANES.find(({ method }) => String(Object(headers)[':path']).endsWith(method));
-        if (found !== undefined) this.#controlLane(stream, found.lane, session.socket.remotePort);
-        return stream;
-      });
-      return session;
     });
   }
 

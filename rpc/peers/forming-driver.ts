@@ -1,7 +1,7 @@
 // Drives bootstrapping or joining a cluster over gRPC. It introduces this node to the others until there is a genesis,
 // and replies to introductions at any time. The state machine makes all decisions
 // (consensus/ports/forming-protocol.ts); this file provides only timers, calls and persistence.
-import { type ChannelCredentials, Client } from '@grpc/grpc-js';
+import type { ChannelCredentials } from '@grpc/grpc-js';
 import {
   type ClusterFormat,
   highestFormat,
@@ -14,16 +14,8 @@ import { genesisTextOf } from '../../consensus/ports/genesis.ts';
 import type { MembershipAt } from '../../consensus/ports/members-view.ts';
 import { FORMING_INTRODUCE_MS, FORMING_TICK_MS } from '../../consensus/vocabulary/limits.ts';
 import type { Genesis, Member } from '../../consensus/vocabulary/types.ts';
-import {
-  askAncestry,
-  FORMING_CHANNEL_OPTIONS,
-  type Introducer,
-  introduce,
-  introduceTo,
-  introductionOf,
-  type NodeIdentity,
-  probeMember,
-} from './introduce-call.ts';
+import { GrpcConnection } from './grpc-connection.ts';
+import { askAncestry, type Introducer, introduce, introduceTo, introductionOf, type NodeIdentity, probeMember } from './introduce-call.ts';
 import type { IntroduceReply, Introduction, ProtocolRange } from './peer-service.ts';
 
 /** Bootstrap cannot succeed until an operator intervenes. `message` explains what to do. */
@@ -59,7 +51,7 @@ const INTRODUCE_MS_MAX = 4 * FORMING_INTRODUCE_MS;
 interface Peer {
   readonly id: string;
   readonly address: string;
-  client: Client | undefined;
+  connection: GrpcConnection | undefined;
   isBusy: boolean;
   /** The timeout of the next introduction. */
   timeoutMs: number;
@@ -80,7 +72,10 @@ export class FormingDriver {
     this.#peers = new Map(
       options.peers.map(
         ({ id, peerAddress }) =>
-          [id, { id, address: peerAddress, client: undefined, isBusy: false, timeoutMs: FORMING_INTRODUCE_MS, answer: undefined }] as const,
+          [
+            id,
+            { id, address: peerAddress, connection: undefined, isBusy: false, timeoutMs: FORMING_INTRODUCE_MS, answer: undefined },
+          ] as const,
       ),
     );
   }
@@ -94,24 +89,25 @@ export class FormingDriver {
     return { kind: 'introduction', introduction: { ...introductionOf(machine.hello(), format), ancestry: ancestry?.text } };
   }
 
-  #introducer(): Introducer {
+  /** How this node introduces itself now. */
+  introducer(): Introducer {
     const { machine, credentials, format } = this.#options;
     return { hello: machine.hello(), credentials, format };
   }
 
   /** Identifies the node at `address`, which this cluster is about to add. Rejects if it does not respond. */
   ask(address: string, timeoutMs?: number): Promise<NodeIdentity> {
-    return introduceTo(address, this.#introducer(), timeoutMs);
+    return introduceTo(address, this.introducer(), timeoutMs);
   }
 
   /** Asks a member whether it supports or has the `target` format. Never rejects. */
   probe(member: Member, target: ClusterFormat): Promise<MemberUpgrade> {
-    return probeMember(member, this.#introducer(), target);
+    return probeMember(member, this.introducer(), target);
   }
 
   /** Asks members for their ancestry. Never rejects. */
   askAncestry(members: readonly Member[]): Promise<(string | undefined)[]> {
-    return Promise.all(members.map((member) => askAncestry(member, this.#introducer())));
+    return Promise.all(members.map((member) => askAncestry(member, this.introducer())));
   }
 
   /** The nodes that bootstrap is waiting for, for errors and status: `n2 (reason), n3 (reason)`. Empty afterwards. */
@@ -141,7 +137,7 @@ export class FormingDriver {
     this.#isClosed = true;
     this.#settle?.reject(new FormingError('CLOSED', 'the node was stopped before its cluster bootstrapped: start it again'));
     this.#stop();
-    for (const peer of this.#peers.values()) closeClient(peer);
+    for (const peer of this.#peers.values()) peer.connection?.close();
   }
 
   #stop(): void {
@@ -199,9 +195,12 @@ export class FormingDriver {
     const peer = this.#peers.get(id);
     if (peer === undefined || peer.isBusy) return;
     peer.isBusy = true;
-    peer.client ??= new Client(peer.address, this.#options.credentials, FORMING_CHANNEL_OPTIONS);
+    if (peer.connection?.acceptsCalls !== true) {
+      peer.connection?.close();
+      peer.connection = new GrpcConnection({ address: peer.address, credentials: this.#options.credentials });
+    }
     const startedAt = performance.now();
-    void introduce(peer.client, peer.address, this.#introducer(), peer.timeoutMs).then((result) => {
+    void introduce(peer.connection, peer.address, this.introducer(), peer.timeoutMs).then((result) => {
       peer.isBusy = false;
       // Each retry starts a new connection, so a fixed timeout would never reach a peer whose handshake takes longer.
       const wasSlow = result.kind === 'failed' && performance.now() - startedAt > peer.timeoutMs / 2;
@@ -209,8 +208,8 @@ export class FormingDriver {
       if (this.#isClosed) return;
       if (result.kind === 'answered') peer.answer = result;
       this.#step({ ...result, dialed: id });
-      // An unresponsive node may have a new address. Closing the client makes the next attempt resolve its name again.
-      if (result.kind === 'failed' || this.#options.machine.genesis !== undefined) closeClient(peer);
+      // An unresponsive node may have a new address. The next attempt resolves its name again.
+      if (result.kind === 'failed' || this.#options.machine.genesis !== undefined) peer.connection?.close();
     });
   }
 }
@@ -222,9 +221,4 @@ export class FormingDriver {
 function initialFormat({ restoredFrom }: Genesis, others: readonly ProtocolRange[]): ClusterFormat {
   const wanted = restoredFrom === undefined ? NEWEST_CLUSTER_FORMAT : highestFormat(...others.map(({ protocolMin }) => protocolMin));
   return highestFormat(Math.min(wanted, ...others.map(({ protocolMax }) => protocolMax)));
-}
-
-function closeClient(peer: Peer): void {
-  peer.client?.close();
-  peer.client = undefined;
 }

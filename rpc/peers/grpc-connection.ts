@@ -1,8 +1,8 @@
-// A gRPC client for the peer service, directly on node:http2. Every call of that service has one response message.
+// A gRPC client for the peer service, directly on node:http2. Every call of that service is unary.
 //
 // grpc-js reports only whole messages, and its keepalive fails when a ping queues behind data, so it cannot distinguish
 // a slow link from a dead one. This client exposes received bytes and pings, and leaves all timeouts to its callers.
-import { type ClientHttp2Session, type ClientHttp2Stream, connect, type IncomingHttpHeaders } from 'node:http2';
+import { type ClientHttp2Session, connect, type IncomingHttpHeaders } from 'node:http2';
 import type { Socket } from 'node:net';
 import { status as Status } from '@grpc/grpc-js';
 import {
@@ -13,19 +13,11 @@ import {
   PEER_WINDOW_PERIOD_MS,
 } from '../../consensus/vocabulary/limits.ts';
 import { messageOf } from '../../consensus/vocabulary/message-of.ts';
+import type { CertifiedCall } from '../tls/node-name.ts';
 import { PeerSocket, type PeerTarget } from './peer-socket.ts';
 
 /** A compression flag (always 0) and the length of the message as u32, big-endian. */
 const PREFIX_BYTES = 5;
-/** Maximum outstanding pings. The flow control of grpc-stream.ts keeps the number far lower. */
-const PINGS_MAX = 512;
-
-/** The bytes that precede a message of this length on a gRPC stream. */
-export function messagePrefix(bytes: number): Buffer {
-  const prefix = Buffer.alloc(PREFIX_BYTES);
-  prefix.writeUInt32BE(bytes, 1);
-  return prefix;
-}
 
 /** A call ended without a response. The code is `UNAVAILABLE` if the connection failed. */
 export class GrpcFailure extends Error {
@@ -39,16 +31,15 @@ export class GrpcFailure extends Error {
 }
 
 export interface GrpcCall {
-  /** The request stream is open for writing. */
-  readonly opened: (stream: ClientHttp2Stream) => void;
+  readonly request: Buffer;
   /** The response headers arrived. */
-  readonly responded?: (headers: IncomingHttpHeaders) => void;
+  readonly responded?: () => void;
   /** Called once, and never from inside `call`. */
   readonly ended: (result: Buffer | GrpcFailure) => void;
 }
 
 /** One connection. It does not reconnect: after a failure all calls fail, and the owner dials a new one. */
-export class GrpcConnection {
+export class GrpcConnection implements CertifiedCall {
   readonly #target: PeerTarget;
   readonly #socket: PeerSocket;
   readonly #window = new TransferWindow();
@@ -68,6 +59,11 @@ export class GrpcConnection {
   /** See `PeerSocket.progress`. */
   get progress(): number {
     return this.#socket.progress;
+  }
+
+  getAuthContext(): ReturnType<CertifiedCall['getAuthContext']> {
+    const { certificate } = this.#socket;
+    return certificate === undefined ? {} : { sslPeerCertificate: certificate };
   }
 
   /** False after a failure, `close`, or a GOAWAY from the peer. */
@@ -104,9 +100,8 @@ export class GrpcConnection {
   }
 
   #start(socket: Socket): void {
-    const session = connect(`${'encrypted' in socket ? 'https' : 'http'}://${this.#target.to}.invalid`, {
+    const session = connect(`${'encrypted' in socket ? 'https' : 'http'}://peer.invalid`, {
       createConnection: () => socket,
-      maxOutstandingPings: PINGS_MAX,
       maxSessionMemory: CONNECTION_MEMORY_MIB,
       settings: { initialWindowSize: HTTP2_WINDOW_BYTES },
     });
@@ -131,7 +126,7 @@ export class GrpcConnection {
     let trailers: IncomingHttpHeaders = {};
     stream.on('response', (headers) => {
       trailers = headers;
-      call.responded?.(headers);
+      call.responded?.();
     });
     stream.on('trailers', (headers) => {
       trailers = headers;
@@ -147,13 +142,12 @@ export class GrpcConnection {
     stream.on('error', (error) => this.#end(call, unavailable(error)));
     const finish = (): void => this.#end(call, resultOf(trailers, Buffer.concat(chunks.splice(0))));
     stream.on('end', finish).on('close', finish);
-    call.opened(stream);
+    const prefix = Buffer.alloc(PREFIX_BYTES);
+    prefix.writeUInt32BE(call.request.length, 1);
+    stream.end(Buffer.concat([prefix, call.request]));
   }
 
-  /**
-   * The connection window starts small and grows with the measured rate. On a slow link little data is then queued,
-   * which matters because nodes of earlier versions close a connection whose ping is delayed by 4 s.
-   */
+  /** The connection window starts small and grows with the measured rate, so little data is queued on a slow link. */
   #growWindow(session: ClientHttp2Session, bytes: number): void {
     this.#window.delivered(bytes);
     if (this.#window.bytes < 2 * this.#windowBytes || session.destroyed) return;
@@ -193,7 +187,7 @@ function percentDecoded(text: string): string {
 }
 
 /** Sizes a flow-control window from the measured rate of a link, so that less than a second of data is queued on it. */
-export class TransferWindow {
+class TransferWindow {
   #periodStart = performance.now();
   #current = 0;
   #previous = 0;

@@ -1,17 +1,16 @@
 // An incoming stream from a peer: a hello, followed by frames. A protocol violation closes only that stream.
-import { Metadata, type ServerReadableStream, type sendUnaryData } from '@grpc/grpc-js';
-import { ITERATION_BYTES_MAX, PEER_HELLO_BYTES_MAX, PEER_HELLO_TIMEOUT_MS } from '../../consensus/vocabulary/limits.ts';
+import { ITERATION_BYTES_MAX, PEER_HELLO_TIMEOUT_MS } from '../../consensus/vocabulary/limits.ts';
 import { messageOf } from '../../consensus/vocabulary/message-of.ts';
 import type { PeerMessage } from '../../consensus/vocabulary/messages.ts';
 import type { NodeId } from '../../consensus/vocabulary/types.ts';
 import type { PeerRefusal } from '../events.ts';
 import { safeText } from '../safe-status.ts';
 import type { CertifiedCall } from '../tls/node-name.ts';
-import { ACCEPTED_METADATA, decodeStreamStart, encodeStreamEnd, type PeerHello, type StreamStart } from './peer-service.ts';
+import { decodeStreamStart, type PeerHello, type StreamStart } from './peer-service.ts';
 import { FrameDecoder } from './repeated-frames.ts';
 import { ProtocolError } from './wire-numbers.ts';
 
-/** The transport of the frames: a gRPC stream or a pipe (raw TCP). */
+/** The connection that carries the frames. pipe-port.ts implements it. */
 export interface FrameTransport extends CertifiedCall {
   /** The remote address, for log messages. */
   readonly remote: string;
@@ -26,43 +25,6 @@ export interface FrameTransport extends CertifiedCall {
   end(refusal: PeerRefusal | undefined): void;
   /** Pauses reading until the next event-loop iteration. */
   pauseBriefly(): void;
-}
-
-export class GrpcFrameTransport implements FrameTransport {
-  readonly remote: string;
-  readonly #call: ServerReadableStream<Buffer, Buffer>;
-  readonly #callback: sendUnaryData<Buffer>;
-
-  constructor(call: ServerReadableStream<Buffer, Buffer>, callback: sendUnaryData<Buffer>) {
-    this.remote = call.getPeer();
-    this.#call = call;
-    this.#callback = callback;
-  }
-
-  getAuthContext(): ReturnType<CertifiedCall['getAuthContext']> {
-    return this.#call.getAuthContext();
-  }
-
-  listen(frame: (bytes: Buffer) => void, onClosed: () => void): void {
-    this.#call.on('data', frame);
-    // Any error ends the stream.
-    for (const event of ['end', 'cancelled', 'error']) this.#call.on(event, () => onClosed());
-  }
-
-  accept(): void {
-    const accepted = new Metadata();
-    accepted.set(ACCEPTED_METADATA, '1');
-    this.#call.sendMetadata(accepted);
-  }
-
-  end(refusal: PeerRefusal | undefined): void {
-    this.#callback(null, encodeStreamEnd(refusal));
-  }
-
-  pauseBriefly(): void {
-    this.#call.pause();
-    setImmediate(() => this.#call.resume());
-  }
 }
 
 export interface StreamOwner {
@@ -127,7 +89,6 @@ export class IncomingStream {
   }
 
   #handleHello(bytes: Buffer): void {
-    if (bytes.length > PEER_HELLO_BYTES_MAX) throw new ProtocolError(`a first frame of ${bytes.length} bytes`);
     const start = decodeStreamStart(bytes);
     clearTimeout(this.#helloTimer);
     this.#hello = start.hello;

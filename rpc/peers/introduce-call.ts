@@ -1,12 +1,13 @@
-// The client side of `Introduce` (peer.proto). It is used during bootstrap, when a running cluster adds a node, and to
-// check whether the members are ready for `upgrade finalize`.
-import { type ChannelCredentials, type ChannelOptions, Client, type ServiceError, status as Status } from '@grpc/grpc-js';
+// The client side of `Introduce` (peer.proto). It is used during bootstrap, when a running cluster adds a node, to
+// check whether the members are ready for `upgrade finalize`, and to learn why a pipe cannot be opened.
+import { type ChannelCredentials, status as Status } from '@grpc/grpc-js';
 import { handshakeFailure } from '@ledgerline/client/internal';
 import { type ClusterFormat, type LocalFormat, type MemberUpgrade, OutdatedNodeError } from '../../consensus/ports/cluster-format.ts';
 import type { FormingHello } from '../../consensus/ports/forming-protocol.ts';
-import { FORMING_INTRODUCE_MS, FORMING_TICK_MS, PEER_FRAME_BYTES_MAX, PEER_HELLO_TIMEOUT_MS } from '../../consensus/vocabulary/limits.ts';
+import { PEER_HELLO_TIMEOUT_MS } from '../../consensus/vocabulary/limits.ts';
 import type { Member, NodeId } from '../../consensus/vocabulary/types.ts';
 import { certificateMismatch } from '../tls/node-name.ts';
+import { GrpcConnection, GrpcFailure } from './grpc-connection.ts';
 import {
   decodeIntroduceReply,
   encodeIntroduction,
@@ -17,27 +18,6 @@ import {
   protocolsOf,
 } from './peer-service.ts';
 import { ProtocolError } from './wire-numbers.ts';
-
-/**
- * Channel options for bootstrap. They retry quickly, even for names that do not resolve yet, because containers start
- * in any order.
- */
-export const FORMING_CHANNEL_OPTIONS: ChannelOptions = {
-  'grpc.use_local_subchannel_pool': 1,
-  'grpc.enable_retries': 0,
-  'grpc.enable_channelz': 0,
-  'grpc.enable_http_proxy': 0,
-  'grpc.service_config_disable_resolution': 1,
-  // Disable the idle timeout. grpc-js measures it with the wall clock, and would poll every millisecond after the clock
-  // is set back by more than 25 days.
-  'grpc.client_idle_timeout_ms': 2 ** 31 - 1,
-  'grpc.keepalive_time_ms': 2 * FORMING_INTRODUCE_MS,
-  'grpc.keepalive_timeout_ms': 2 * FORMING_INTRODUCE_MS,
-  'grpc.max_receive_message_length': PEER_FRAME_BYTES_MAX,
-  'grpc.initial_reconnect_backoff_ms': FORMING_TICK_MS / 2,
-  'grpc.max_reconnect_backoff_ms': FORMING_TICK_MS,
-  'grpc.dns_min_time_between_resolutions_ms': FORMING_TICK_MS,
-};
 
 /**
  * `failed` means that there was no valid reply. `reason` is human-readable, and identical for identical causes.
@@ -67,26 +47,40 @@ export function introductionOf(hello: FormingHello, format?: LocalFormat): Intro
   return { hello, ...protocolsOf(format) };
 }
 
-/** Sends an introduction over `client`, which is connected to `address`. Never rejects. */
-export function introduce(
-  client: Client,
-  address: string,
-  { hello, format }: Omit<Introducer, 'credentials'>,
-  timeoutMs = FORMING_INTRODUCE_MS,
-): Promise<IntroduceResult> {
-  const { path, requestSerialize, responseDeserialize } = peerService.introduce;
-  const deadline = Date.now() + timeoutMs;
-  const request = encodeIntroduction(introductionOf(hello, format));
+type Sender = Omit<Introducer, 'credentials'>;
+
+/** Sends an introduction over `connection`, which leads to `address`. A timeout closes it. Never rejects. */
+export async function introduce(connection: GrpcConnection, address: string, own: Sender, timeoutMs: number): Promise<IntroduceResult> {
+  const reply = await callIntroduce(connection, own, timeoutMs);
+  if (reply instanceof GrpcFailure) return { kind: 'failed', reason: failureReason(reply, address) };
+  const result = readReply(address, reply, own.format);
+  // The node's id was unknown when its address was dialed, so check it against the certificate now.
+  const other = result.kind === 'failed' ? undefined : certificateMismatch(connection, result.hello.node);
+  return other === undefined ? result : { kind: 'failed', reason: `is not trusted at ${address}: ${other}` };
+}
+
+/**
+ * Why a pipe to `address` could not be opened, which the pipe itself does not report. Returns `undefined` if this call
+ * finds no cause. The same cause always yields the same string. Never rejects.
+ */
+export async function explainPipeFailure(connection: GrpcConnection, address: string, own: Sender): Promise<string | undefined> {
+  const reply = await callIntroduce(connection, own, PEER_HELLO_TIMEOUT_MS);
+  if (!(reply instanceof GrpcFailure)) return undefined;
+  if (reply.code === Status.PERMISSION_DENIED) return `${address} refuses this node: ${reply.message}`;
+  if (/ECONNREFUSED/.test(reply.message)) return `nothing listens on ${address}`;
+  const untrusted = untrustedReason(reply);
+  return untrusted === undefined ? wrongAddressReason(reply, address) : `${address} is not trusted: ${untrusted}`;
+}
+
+function callIntroduce(connection: GrpcConnection, { hello, format }: Sender, timeoutMs: number): Promise<Buffer | GrpcFailure> {
   return new Promise((resolve) => {
-    const call = client.makeUnaryRequest(path, requestSerialize, responseDeserialize, request, { deadline }, (error, value) => {
-      const result: IntroduceResult =
-        error === null ? readReply(address, value, format) : { kind: 'failed', reason: failureReason(error, address) };
-      // The node's id was unknown when its address was dialed, so check it against the certificate now.
-      const other =
-        result.kind === 'failed'
-          ? undefined
-          : certificateMismatch({ getAuthContext: () => call.getAuthContext() ?? {} }, result.hello.node);
-      resolve(other === undefined ? result : { kind: 'failed', reason: `is not trusted at ${address}: ${other}` });
+    const timer = setTimeout(() => connection.close(new GrpcFailure(Status.DEADLINE_EXCEEDED, `${timeoutMs} ms`)), timeoutMs);
+    connection.call(peerService.introduce.path, {
+      request: encodeIntroduction(introductionOf(hello, format)),
+      ended: (reply) => {
+        clearTimeout(timer);
+        resolve(reply);
+      },
     });
   });
 }
@@ -124,21 +118,21 @@ export async function askAncestry({ peerAddress }: Member, own: Introducer): Pro
 }
 
 async function introduceOnce(address: string, own: Introducer, timeoutMs: number): Promise<IntroduceResult> {
-  const client = new Client(address, own.credentials, FORMING_CHANNEL_OPTIONS);
+  const connection = new GrpcConnection({ address, credentials: own.credentials });
   try {
     // The timeout includes the TCP and TLS handshakes, possibly with a node in another region.
-    return await introduce(client, address, own, timeoutMs);
+    return await introduce(connection, address, own, timeoutMs);
   } finally {
-    client.close();
+    connection.close();
   }
 }
 
 /** How a release refuses a node with a format that it lacks. The group is the highest format of that release. */
 const NO_COMMON_VERSION = /this node \d+ to (\d+):/;
 
-function readReply(address: string, value: Buffer | undefined, format: LocalFormat | undefined): IntroduceResult {
+function readReply(address: string, value: Buffer, format: LocalFormat | undefined): IntroduceResult {
   try {
-    const reply = decodeIntroduceReply(value ?? Buffer.alloc(0));
+    const reply = decodeIntroduceReply(value);
     if (reply.kind === 'refused') {
       const { code, detail } = reply.refusal;
       const { protocolMin } = protocolsOf(format);
@@ -157,11 +151,19 @@ function readReply(address: string, value: Buffer | undefined, format: LocalForm
 }
 
 /** The same cause always yields the same string, so that it is logged only once. */
-function failureReason(error: ServiceError, address: string): string {
-  if (error.code === Status.UNIMPLEMENTED) return `${address} is not the peer port of a node: correct the peer addresses`;
-  if (/ENOTFOUND|EAI_AGAIN|Name resolution/.test(error.message)) return `${address} cannot be resolved`;
-  const untrusted = handshakeFailure(error.details);
+function failureReason(failure: GrpcFailure, address: string): string {
+  if (failure.code === Status.PERMISSION_DENIED) return `refuses this node: ${failure.message}`;
+  const untrusted = untrustedReason(failure);
   if (untrusted !== undefined) return `is not trusted at ${address}: ${untrusted}`;
-  if (error.code === Status.PERMISSION_DENIED) return `refuses this node: ${error.details}`;
-  return `does not respond at ${address}`;
+  return wrongAddressReason(failure, address) ?? `does not respond at ${address}`;
+}
+
+function wrongAddressReason({ code, message }: GrpcFailure, address: string): string | undefined {
+  if (code === Status.UNIMPLEMENTED) return `${address} is not the peer port of a node: correct the peer addresses`;
+  return /ENOTFOUND|EAI_AGAIN/.test(message) ? `${address} cannot be resolved` : undefined;
+}
+
+function untrustedReason({ code, message }: GrpcFailure): string | undefined {
+  // `handshakeFailure` expects the wording of grpc-js. An error of the resolver may contain a host name such as `tls`.
+  return code === Status.UNAVAILABLE && !/ENOTFOUND|EAI_AGAIN/.test(message) ? handshakeFailure(`Last error: ${message}`) : undefined;
 }

@@ -19,8 +19,7 @@ import type { NodeId } from '../../consensus/vocabulary/types.ts';
 import { backoffMs } from '../../consensus/waits/backoff.ts';
 import type { LaneName, LogRpc, PeerRefusal } from '../events.ts';
 import { GrpcConnection } from './grpc-connection.ts';
-import { GrpcStream } from './grpc-stream.ts';
-import type { OutgoingStream } from './outgoing-stream.ts';
+import { explainPipeFailure, type Introducer } from './introduce-call.ts';
 import { encodePadding } from './peer-codec.ts';
 import { decodeStreamEnd, dedupKeyOf, encodeStreamStart, type StreamStart } from './peer-service.ts';
 import type { PeerTarget } from './peer-socket.ts';
@@ -39,6 +38,7 @@ export interface PeerLaneOptions {
   readonly to: NodeId;
   /** Called before each attempt. */
   readonly start: () => StreamStart;
+  readonly introducer: () => Pick<Introducer, 'hello' | 'format'>;
   readonly credentials: ChannelCredentials;
   readonly log: LogRpc;
   /** The stream was lost, or messages are being dropped. Never called from inside `send`. */
@@ -59,11 +59,8 @@ const PING_PADDING_BYTES = 2 * 1024;
 /** The padding that starts a bulk stream exceeds a jumbo frame, so that reconnecting does not hide a wrong MTU. */
 const FIRST_PADDING_BYTES = 10 * 1024;
 
-type StreamKind = typeof PipeStream | typeof GrpcStream;
-
 interface Connection {
-  readonly kind: StreamKind;
-  readonly stream: OutgoingStream;
+  readonly stream: PipeStream;
   hasSentHello: boolean;
   isOpen: boolean;
   timer: NodeJS.Timeout | undefined;
@@ -76,7 +73,7 @@ interface Attempt {
   /** The hello is not sent before this resolves. */
   readonly ready?: Promise<void>;
   readonly opened: (connection: Connection) => void;
-  readonly failed: (reason: string, timedOut: boolean) => void;
+  readonly failed: (reason: string) => void;
 }
 
 /** The outgoing stream of one lane to one peer. The constructor starts dialing. */
@@ -90,6 +87,8 @@ export class PeerLane {
   /** Dialed while `#connection` is stalled. It takes over if it opens before the stalled stream resumes. */
   #replacement: Connection | undefined;
   #probe: PeerProbe | undefined;
+  /** The connection of the `Introduce` call that follows a failed attempt. */
+  #diagnosis: GrpcConnection | undefined;
   readonly #watch = new StallWatch({
     stalled: () => this.#dialReplacement(),
     resumed: () => {
@@ -176,6 +175,7 @@ export class PeerLane {
     clearTimeout(this.#retryTimer);
     clearTimeout(this.#dropTimer);
     this.#dropTimer = undefined;
+    this.#diagnosis?.close();
     this.#disconnect();
   }
 
@@ -200,23 +200,29 @@ export class PeerLane {
     return this.#queue.splice(0, count);
   }
 
-  /**
-   * Tries a pipe (raw TCP), and falls back to gRPC if the peer closes it or times out. After a timeout the peer may
-   * merely have been unavailable, so if gRPC succeeds, the pipe is tried once more, with `isRetry` set.
-   */
-  #dial(isRetry = false): void {
-    this.#connection = this.#connect(PipeStream, {
+  #dial(): void {
+    this.#connection = this.#connect({
       opened: (connection) => this.#handleOpen(connection),
-      failed: (_, timedOut) => {
-        this.#connection = this.#connect(GrpcStream, {
-          opened: (connection) => {
-            if (isRetry || !timedOut) this.#handleOpen(connection);
-            else this.#fail(connection, () => this.#dial(true));
-          },
-          failed: (reason) => this.#handleLoss(reason),
-        });
+      failed: (reason) => {
+        void this.#explain(reason);
+        this.#retry();
       },
     });
+  }
+
+  /**
+   * Logs why a pipe did not open. A peer closes it silently if it rejects this node's certificate, whereas `Introduce`
+   * returns the reason. The next attempt does not wait for that call. Never rejects.
+   */
+  async #explain(reason: string): Promise<void> {
+    if (this.#diagnosis !== undefined) return;
+    const { address, to, credentials, introducer } = this.#options;
+    const diagnosis = new GrpcConnection({ address, to, credentials });
+    this.#diagnosis = diagnosis;
+    const cause = await explainPipeFailure(diagnosis, address, introducer());
+    diagnosis.close();
+    this.#diagnosis = undefined;
+    if (!this.#isClosed && !this.isOpen) this.#logLoss(cause ?? reason);
   }
 
   get #stallReason(): string {
@@ -231,7 +237,7 @@ export class PeerLane {
     if (this.#connection === undefined || this.#replacement !== undefined) return;
     const { address, to, credentials } = this.#options;
     this.#probe = new PeerProbe({ address, to, credentials }, this.#connection.stream);
-    const replacement: Connection = this.#connect(this.#connection.kind, {
+    const replacement: Connection = this.#connect({
       ready: this.#probe.stallConfirmed,
       // A long timeout: on a congested link, the peer may accept the replacement late and close the stalled stream.
       timeoutMs: REPLACEMENT_TIMEOUT_MS,
@@ -264,26 +270,26 @@ export class PeerLane {
     this.#replacement = undefined;
   }
 
-  #connect(Stream: StreamKind, { opened, failed, ready, timeoutMs = PEER_HELLO_TIMEOUT_MS }: Attempt): Connection {
+  #connect({ opened, failed, ready, timeoutMs = PEER_HELLO_TIMEOUT_MS }: Attempt): Connection {
     const { lane, start, address, credentials, to } = this.#options;
     const hello = (): Buffer => {
       connection.hasSentHello = true;
       return encodeStreamStart(start());
     };
-    const stream: OutgoingStream = new Stream(
+    const stream = new PipeStream(
       { lane, address, to, credentials, ready, start: hello },
       {
         opened: () => opened(connection),
         ended: (end) => this.#handleEnd(end),
         lost: (reason) => {
           if (connection.isOpen) this.#handleLoss(reason);
-          else this.#fail(connection, () => failed(reason, false));
+          else this.#fail(connection, () => failed(reason));
         },
         writable: () => this.#flush(),
       },
     );
-    const timer = setTimeout(() => this.#fail(connection, () => failed(`no response from ${address} in ${timeoutMs} ms`, true)), timeoutMs);
-    const connection: Connection = { kind: Stream, stream, hasSentHello: false, isOpen: false, timer };
+    const timer = setTimeout(() => this.#fail(connection, () => failed(`no response from ${address} in ${timeoutMs} ms`)), timeoutMs);
+    const connection: Connection = { stream, hasSentHello: false, isOpen: false, timer };
     return connection;
   }
 
@@ -317,7 +323,7 @@ export class PeerLane {
   }
 
   /** See `Frame.padding` in peer.proto. */
-  #pad(stream: OutgoingStream, bytes: number): void {
+  #pad(stream: PipeStream, bytes: number): void {
     if (this.#options.lane === 'bulk' && !stream.isBlocked) stream.write([encodePadding(bytes)]);
   }
 
@@ -329,10 +335,10 @@ export class PeerLane {
   }
 
   /** Handles a StreamEnd from the peer. */
-  #handleEnd(value: Buffer | undefined): void {
+  #handleEnd(value: Buffer): void {
     let refusal: PeerRefusal | undefined;
     try {
-      refusal = decodeStreamEnd(value ?? Buffer.alloc(0));
+      refusal = decodeStreamEnd(value);
     } catch (cause) {
       if (!(cause instanceof ProtocolError)) throw cause;
       refusal = { code: 'MALFORMED', detail: `its response cannot be decoded: ${cause.message}` };

@@ -20,7 +20,7 @@ import type { LaneName, LogRpc, PeerRefusal } from '../events.ts';
 import { safeText } from '../safe-status.ts';
 import { createServer, listen, PortCredentials, shutDown } from '../server-options.ts';
 import { type CertifiedCall, certificateMismatch } from '../tls/node-name.ts';
-import { type FrameTransport, GrpcFrameTransport, IncomingStream } from './incoming-stream.ts';
+import { type FrameTransport, IncomingStream } from './incoming-stream.ts';
 import { checkHello, checkStreamStart, type HelloVerdict, type MembershipContext, type RollbackContext } from './peer-admission.ts';
 import { type AskReply, decodeAsk, encodeAskReply } from './peer-requests-codec.ts';
 import { servePeerRequest } from './peer-responses.ts';
@@ -109,8 +109,6 @@ export class PeerServer {
       ask: (call: UnaryCall, callback: sendUnaryData<Buffer>) => {
         void peerServer.#answer(call).then((reply) => callback(null, reply));
       },
-      control: (...call: ConstructorParameters<typeof GrpcFrameTransport>) => peerServer.#open('control', new GrpcFrameTransport(...call)),
-      bulk: (...call: ConstructorParameters<typeof GrpcFrameTransport>) => peerServer.#open('bulk', new GrpcFrameTransport(...call)),
     });
     peerServer.#port = await listen(server, options.address, options.credentials);
     return peerServer;

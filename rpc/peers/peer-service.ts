@@ -32,17 +32,14 @@ export function protocolsOf(format: LocalFormat | undefined): ProtocolRange {
   return { protocolMin: format?.current ?? 1, protocolMax: format === undefined ? 1 : NEWEST_CLUSTER_FORMAT };
 }
 
-/** Key of the initial metadata with which a node accepts a stream. */
-export const ACCEPTED_METADATA = 'ledgerline-accepted';
-
 function raw(bytes: Buffer): Buffer {
   return bytes;
 }
 
-function method(name: string, requestStream: boolean): MethodDefinition<Buffer, Buffer> {
+function method(name: string): MethodDefinition<Buffer, Buffer> {
   return {
     path: `/ledgerline.peer.v1.Peer/${name}`,
-    requestStream,
+    requestStream: false,
     responseStream: false,
     requestSerialize: raw,
     requestDeserialize: raw,
@@ -52,10 +49,8 @@ function method(name: string, requestStream: boolean): MethodDefinition<Buffer, 
 }
 
 export const peerService = {
-  introduce: method('Introduce', false),
-  control: method('Control', true),
-  bulk: method('Bulk', true),
-  ask: method('Ask', false),
+  introduce: method('Introduce'),
+  ask: method('Ask'),
 };
 
 /** The membership details that a node reports to the peers that it dials. */

@@ -1,16 +1,17 @@
 // Dials the peer port of a node, with TLS if it is configured. Both pipes (raw TCP) and gRPC use this socket.
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
+import { type PeerCertificate, TLSSocket } from 'node:tls';
 import type { ChannelCredentials } from '@grpc/grpc-js';
-import { RAW_SOCKET_OPTION } from '@ledgerline/client/internal';
+import { ANY_NODE, RAW_SOCKET_OPTION } from '@ledgerline/client/internal';
 import { endpointOf } from '../../consensus/vocabulary/node-id.ts';
 import type { NodeId } from '../../consensus/vocabulary/types.ts';
 
 export interface PeerTarget {
   /** The host:port of the peer. */
   readonly address: string;
-  /** The node whose certificate the peer must present. */
-  readonly to: NodeId;
+  /** The node whose certificate the peer must present. If omitted, that of any node is accepted. */
+  readonly to?: NodeId;
   readonly credentials: ChannelCredentials;
   /** The socket carries a pipe, not HTTP/2. */
   readonly isPipe?: boolean;
@@ -27,6 +28,7 @@ export interface PeerSocketEvents {
 export class PeerSocket {
   readonly #tcp: Socket;
   #socket: Socket | undefined;
+  #certificate: PeerCertificate | undefined;
   #isDestroyed = false;
 
   constructor(target: PeerTarget, events: PeerSocketEvents) {
@@ -39,6 +41,11 @@ export class PeerSocket {
     return this.#tcp.bytesRead + (this.#socket?.bytesRead ?? 0);
   }
 
+  /** The peer's certificate, once a TLS connection is established. It outlives the connection. */
+  get certificate(): PeerCertificate | undefined {
+    return this.#certificate;
+  }
+
   destroy(): void {
     this.#isDestroyed = true;
     this.#tcp.destroy();
@@ -49,6 +56,7 @@ export class PeerSocket {
     await once(this.#tcp, 'connect');
     const socket = await applyCredentials(this.#tcp, target);
     this.#socket = socket.on('error', failed);
+    if (socket instanceof TLSSocket) this.#certificate = socket.getPeerCertificate();
     if (this.#isDestroyed) socket.destroy();
     await target.ready;
     if (socket.destroyed) failed(new Error('the connection was closed'));
@@ -61,7 +69,7 @@ export class PeerSocket {
  * is for grpc-js. Uses a private method of grpc-js, which test/unit/rpc/private-apis.test.ts checks.
  */
 export async function applyCredentials(tcp: Socket, { address, to, credentials, isPipe }: PeerTarget): Promise<Socket> {
-  const options = { 'grpc.ssl_target_name_override': to, [RAW_SOCKET_OPTION]: isPipe ? 1 : 0 };
+  const options = { 'grpc.ssl_target_name_override': to ?? ANY_NODE, [RAW_SOCKET_OPTION]: isPipe ? 1 : 0 };
   const connector = credentials._createSecureConnector({ scheme: 'dns', path: address }, options);
   return (await connector.connect(tcp)).socket;
 }

@@ -8,12 +8,13 @@ import type { PeerMessage } from '../../consensus/vocabulary/messages.ts';
 import type { NodeId } from '../../consensus/vocabulary/types.ts';
 import type { LogRpc } from '../events.ts';
 import { isSamePeer, type Peer, type PeerDirectory } from './peer-directory.ts';
-import { PeerLane } from './peer-lane.ts';
+import { PeerLane, type PeerLaneOptions } from './peer-lane.ts';
 import { type DialingNode, helloOf, protocolsOf } from './peer-service.ts';
 
 export interface PeerTransportOptions extends DialingNode {
   /** Called before each stream is dialed. */
   readonly logEnds: () => LogEnds;
+  readonly introducer: PeerLaneOptions['introducer'];
   /** The peers to dial. */
   readonly directory: PeerDirectory;
   readonly credentials: ChannelCredentials;
@@ -41,7 +42,7 @@ interface Lanes {
 }
 
 /** Keeps connections to all peers from `dial` until `close`. */
-export class GrpcPeerTransport implements PeerTransport {
+export class PipePeerTransport implements PeerTransport {
   readonly #options: PeerTransportOptions;
   readonly #lanes = new Map<NodeId, Lanes>();
   #isClosed = false;
@@ -117,11 +118,12 @@ export class GrpcPeerTransport implements PeerTransport {
   }
 
   #openLanes(peer: Peer): Omit<Lanes, 'memberSince' | 'protocolMin'> {
-    const { credentials, log, logEnds, unreachable, removed, rolledBack } = this.#options;
+    const { credentials, introducer, log, logEnds, unreachable, removed, rolledBack } = this.#options;
     const common = {
       address: peer.peerAddress,
       to: peer.id,
       start: () => ({ hello: helloOf(this.#options, peer.id), logEnds: logEnds() }),
+      introducer,
       credentials,
       log,
       unreachable: () => unreachable(peer.id),

@@ -40,7 +40,7 @@ class PipeTransport implements FrameTransport {
     this.remote = `${socket.remoteAddress}:${socket.remotePort}`;
     this.#socket = socket;
     this.#timer = this.#startCloseTimer();
-    // Before `listen`, an error closes the socket. The peer falls back to gRPC, where both sides can report it.
+    // Before `listen`, an error closes the socket. The peer then calls `Introduce`, which reports it.
     this.#onClosed = () => socket.destroy();
     socket.once('close', () => {
       clearTimeout(this.#timer);

@@ -1,14 +1,32 @@
 // Sends frames to a peer through a pipe (raw TCP). See "Pipes" in peer.proto.
 import type { Socket } from 'node:net';
 import { STATUS_TEXT_CHARACTERS_MAX, STREAM_UNSENT_BYTES_MAX } from '../../consensus/vocabulary/limits.ts';
-import type { OutgoingStream, StreamEvents, StreamTarget } from './outgoing-stream.ts';
-import { PeerSocket } from './peer-socket.ts';
+import type { LaneName } from '../events.ts';
+import { PeerSocket, type PeerTarget } from './peer-socket.ts';
 import { ALIVE, PipeReader, preambleOf, withFrameLength } from './pipe-format.ts';
 
 /** Maximum size of a frame from the dialed node. The only non-empty one is a StreamEnd with a reason in UTF-8. */
 const REPLY_BYTES_MAX = 4 * STATUS_TEXT_CHARACTERS_MAX;
 
-export class PipeStream implements OutgoingStream {
+export interface StreamTarget extends PeerTarget {
+  readonly lane: LaneName;
+  /** Creates the first frame, just before it is sent. */
+  readonly start: () => Buffer;
+}
+
+/** No event fires after `ended`, `lost` or `close`, or from inside the stream's constructor. */
+export interface StreamEvents {
+  /** The peer accepted the stream. Frames may now be written. */
+  readonly opened: () => void;
+  /** The peer closed the stream. `end` is the encoded StreamEnd with the reason. */
+  readonly ended: (end: Buffer) => void;
+  /** The connection failed. `reason` is human-readable. */
+  readonly lost: (reason: string) => void;
+  /** The stream is no longer blocked. Never called from inside `write`. */
+  readonly writable: () => void;
+}
+
+export class PipeStream {
   readonly #target: StreamTarget;
   readonly #events: StreamEvents;
   readonly #connection: PeerSocket;
@@ -26,18 +44,22 @@ export class PipeStream implements OutgoingStream {
     );
   }
 
+  /** Backpressure: the peer reads frames more slowly than they are written. */
   get isBlocked(): boolean {
     return this.#socket === undefined || this.#socket.writableLength >= STREAM_UNSENT_BYTES_MAX;
   }
 
+  /** Changes whenever bytes arrive from the peer. */
   get progress(): number {
     return this.#connection.progress;
   }
 
+  /** Requests a reply from the peer. Its arrival changes `progress`. */
   ping(): void {
     this.#socket?.write(ALIVE);
   }
 
+  /** Writes one frame, given as chunks that the caller must not modify afterwards. */
   write(frame: readonly Buffer[]): void {
     const socket = this.#socket;
     const [first, ...others] = frame;

@@ -2,7 +2,7 @@
 // after a failure. peer-requests.ts encodes the requests and interprets the replies.
 import { status as Status } from '@grpc/grpc-js';
 import { PEER_TRANSFER_GAP_TIMEOUTS, PEER_TRANSFERS_MAX } from '../../consensus/vocabulary/limits.ts';
-import { GrpcConnection, GrpcFailure, messagePrefix } from './grpc-connection.ts';
+import { GrpcConnection, GrpcFailure } from './grpc-connection.ts';
 import { peerService } from './peer-service.ts';
 import type { PeerTarget } from './peer-socket.ts';
 
@@ -102,7 +102,7 @@ export class RequestChannel {
     }, this.#timeoutMs / TIMEOUT_CHECKS);
     this.#inFlight.set(request, connection);
     connection.call(peerService.ask.path, {
-      opened: (stream) => stream.end(Buffer.concat([messagePrefix(request.message.length), request.message])),
+      request: request.message,
       responded: () => {
         if (this.#kind === 'query') return;
         hasResponded = true;

@@ -1,7 +1,7 @@
 // Detects that an open stream to a peer has stalled. The peer replies only to bytes that it has received, so silence
 // means a stall in either direction, while a slow link keeps producing replies. The lane decides what to do about it.
 import { PEER_DEAD_PINGS, PEER_PING_MS, PEER_STALLED_PINGS } from '../../consensus/vocabulary/limits.ts';
-import type { OutgoingStream } from './outgoing-stream.ts';
+import type { PipeStream } from './pipe-stream.ts';
 
 /** The maximum factor by which repeated stalls extend the `stalled` and `dead` timeouts. */
 const TOLERANCE_MAX = 8;
@@ -31,7 +31,7 @@ export class StallWatch {
     this.#events = events;
   }
 
-  start(stream: Pick<OutgoingStream, 'progress' | 'ping'>): void {
+  start(stream: Pick<PipeStream, 'progress' | 'ping'>): void {
     // A single early stall may be a coincidence. Each further one doubles the timeouts.
     this.#tolerance = Math.min(TOLERANCE_MAX, 2 ** Math.max(0, this.#earlyStalls - 1));
     this.#intervals = 0;

@@ -175,7 +175,13 @@ export class FakeNode {
 
   get hello(): ServerHello {
     this.hellos++;
-    return { cluster: this.cluster.id, node: this.id, incarnation: this.incarnation, protocol: this.cluster.protocol, version: this.version };
+    return {
+      cluster: this.cluster.id,
+      node: this.id,
+      incarnation: this.incarnation,
+      protocol: this.cluster.protocol,
+      version: this.version,
+    };
   }
 
   /** The default port stays reserved after `stop`, so that no node of another test can take it. */

@@ -1,8 +1,9 @@
-// Fixtures for the peer tests: n2's peer port and transports to it, over loopback with real gRPC.
+// Fixtures for the peer tests: n2's peer port and transports to it, over loopback.
 import type { TestContext } from 'node:test';
 import { type ChannelCredentials, credentials, ServerCredentials } from '@grpc/grpc-js';
 import { freePorts } from '../../cmd/testkit/dev-cluster.ts';
 import type { LocalFormat } from '../../consensus/ports/cluster-format.ts';
+import type { FormingHello } from '../../consensus/ports/forming-protocol.ts';
 import type { LogEnds, Rollback } from '../../consensus/ports/log-ends.ts';
 import type { MembersView } from '../../consensus/ports/members-view.ts';
 import type { MemberRecord } from '../../consensus/ports/membership.ts';
@@ -13,7 +14,7 @@ import type { RpcEvent } from '../../rpc/events.ts';
 import { PeerDirectory } from '../../rpc/peers/peer-directory.ts';
 import { PeerServer } from '../../rpc/peers/peer-server.ts';
 import { encodeStreamStart, type PeerHello } from '../../rpc/peers/peer-service.ts';
-import { GrpcPeerTransport } from '../../rpc/peers/peer-transport.ts';
+import { PipePeerTransport } from '../../rpc/peers/peer-transport.ts';
 import { VERSION } from '../../rpc/version.ts';
 
 export const N1 = 'n1' as NodeId;
@@ -23,7 +24,16 @@ export const CLUSTER = 'c'.repeat(64);
 export const INCARNATIONS: Record<string, string> = { n1: '1'.repeat(32), n2: '2'.repeat(32), n3: '3'.repeat(32) };
 export const MEMBERS = [N1, N2, N3].map((id) => memberOf(id));
 export const OWN = { memberSince: 0, peerAddress: 'n1:7501', clientAddress: 'n1:7401' };
-export const HELLO: PeerHello = { cluster: CLUSTER, node: N1, incarnation: '1'.repeat(32), protocolMin: 1, protocolMax: 1, to: N2, ...OWN, version: VERSION };
+export const HELLO: PeerHello = {
+  cluster: CLUSTER,
+  node: N1,
+  incarnation: '1'.repeat(32),
+  protocolMin: 1,
+  protocolMax: 1,
+  to: N2,
+  ...OWN,
+  version: VERSION,
+};
 
 /** For a cluster with one partition. */
 export const LOG_ENDS: LogEnds = { run: 'a'.repeat(16), indexes: [7] };
@@ -36,6 +46,10 @@ export function startFrame(changes: Partial<PeerHello> = {}, logEnds = LOG_ENDS)
 export function memberOf(id: NodeId, changes: Partial<MemberRecord> = {}): MemberRecord {
   const incarnation = INCARNATIONS[id] ?? '';
   return { id, incarnation, peerAddress: `${id}:7501`, clientAddress: `${id}:7401`, memberSince: 0, ...changes };
+}
+
+export function formingHelloOf(node: NodeId): FormingHello {
+  return { node, incarnation: memberOf(node).incarnation, configuration: '', state: 'unformed', genesis: undefined, membership: undefined };
 }
 
 export interface Receiver {
@@ -108,7 +122,7 @@ export function serve(receiver: Receiver): void {
 }
 
 export interface Sender {
-  readonly transport: GrpcPeerTransport;
+  readonly transport: PipePeerTransport;
   /** The peers that it dials. */
   readonly directory: PeerDirectory;
   readonly events: RpcEvent[];
@@ -138,11 +152,12 @@ export function senderTo(
   const removedBy: NodeId[] = [];
   const rolledBackBy: NodeId[] = [];
   const directory = new PeerDirectory(changes.id ?? N1, [memberOf(changes.to ?? N2, { peerAddress: `127.0.0.1:${port}` })]);
-  const transport = new GrpcPeerTransport({
+  const transport = new PipePeerTransport({
     clusterId: changes.clusterId ?? CLUSTER,
     id: changes.id ?? N1,
     incarnation: changes.incarnation ?? '1'.repeat(32),
     own: () => ({ ...OWN, memberSince: changes.memberSince ?? 0 }),
+    introducer: () => ({ hello: formingHelloOf(changes.id ?? N1), format: changes.format }),
     logEnds: changes.logEnds ?? (() => LOG_ENDS),
     directory,
     format: changes.format,

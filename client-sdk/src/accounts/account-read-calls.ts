@@ -16,7 +16,7 @@ import type { CallOptions } from '../api/api.ts';
 import type { AccountPrefixOptions } from '../api/api-account-reads.ts';
 import { LedgerlineError, unexpectedAnswer } from '../api/errors.ts';
 import { type CallScope, type ClientContext, READ_RETRY, withScope } from '../cluster/call-scope.ts';
-import { type NodeConnection, transportError } from '../cluster/connection.ts';
+import type { NodeConnection } from '../cluster/connection.ts';
 import { callLeader, callNode } from '../cluster/leader-call.ts';
 import { hasBetterNode } from '../cluster/node-choice.ts';
 import { isOfCluster, type ParsedCursor } from '../input/cursor.ts';

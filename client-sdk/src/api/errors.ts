@@ -261,8 +261,7 @@ export class LedgerlineError extends Error {
     super(withoutLongValues(message), details.cause === undefined ? undefined : { cause: details.cause });
     this.code = code;
     this.outcome = details.outcome ?? 'none';
-    if (code === 'FORBIDDEN')
-      this.denial = details.denial ?? (details.cause as ErrorDetails | undefined)?.denial ?? 'role';
+    if (code === 'FORBIDDEN') this.denial = details.denial ?? (details.cause as ErrorDetails | undefined)?.denial ?? 'role';
     const meaning = (this.denial && DENIAL_MEANINGS[this.denial]) ?? MEANINGS[code];
     this.retryable = meaning.retryable;
     this.hint = hintOf(code, meaning, isPauseError(this) ? { ...details, hint: PAUSED_HINT } : details);

@@ -5,7 +5,15 @@ import { X509Certificate } from 'node:crypto';
 import type { ClientOptions } from '@grpc/grpc-js';
 import type { Ancestor, DescribeResponse, PartitionDescription, WantedLeader } from '../../protocol/codec-describe.ts';
 import { decodeDescribeResponse, encodeDescribeRequest } from '../../protocol/codec-describe.ts';
-import { type ClientHello, commonProtocol, isOutdatedNode, OLDEST_NODE_VERSION, PROTOCOL_MAX, PROTOCOL_REQUIRED, type ServerHello } from '../../protocol/hello.ts';
+import {
+  type ClientHello,
+  commonProtocol,
+  isOutdatedNode,
+  OLDEST_NODE_VERSION,
+  PROTOCOL_MAX,
+  PROTOCOL_REQUIRED,
+  type ServerHello,
+} from '../../protocol/hello.ts';
 import type { ClusterLimits } from '../../protocol/types/common.ts';
 import { WireError } from '../../protocol/wire.ts';
 import { publishEvent } from '../api/api-events.ts';

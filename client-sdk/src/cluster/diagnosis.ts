@@ -30,7 +30,9 @@ export function refusalAt({ address, failure, isFailing }: NodeConnection, messa
   if (!isFailing) return undefined;
   if (failure instanceof LedgerlineError) {
     const { code, denial } = failure;
-    return code === 'FORBIDDEN' || code === 'WRONG_CLUSTER' || code === 'VERSION_SKEW' ? { code, message: failure.message, denial } : undefined;
+    return code === 'FORBIDDEN' || code === 'WRONG_CLUSTER' || code === 'VERSION_SKEW'
+      ? { code, message: failure.message, denial }
+      : undefined;
   }
   if (!(failure instanceof TransportError)) return undefined;
   if (failure.code === 'OVERLOADED') return { code: 'OVERLOADED', message: failure.message };

@@ -137,7 +137,11 @@ export function maybeAccountRefusal(
   if (code === 'NOT_FINALIZED') {
     const unknownHint = 'upgrade every node, run `ledgerline upgrade finalize`, then retry with the same key';
     const { features } = FORMATS[formatOfRequest({ operations: call.accountOperations ?? [], annotations: call.annotations })];
-    return new LedgerlineError('NOT_FINALIZED', `the upgrade of the cluster is not finalized: ${features} require \`ledgerline upgrade finalize\``, { ...details, unknownHint });
+    return new LedgerlineError(
+      'NOT_FINALIZED',
+      `the upgrade of the cluster is not finalized: ${features} require \`ledgerline upgrade finalize\``,
+      { ...details, unknownHint },
+    );
   }
   switch (code) {
     case 'ACCOUNTS_FULL':

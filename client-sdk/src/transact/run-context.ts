@@ -19,7 +19,7 @@ import type {
 } from '../api/api-account-inputs.gen.ts';
 import type { AccountTransferInput } from '../api/api-accounts.ts';
 import type { Decision, RowsDecision } from '../api/api-transact.ts';
-import { invalid, LedgerlineError } from '../api/errors.ts';
+import { invalid } from '../api/errors.ts';
 import { copyBytes } from '../input/copy-input.ts';
 import { checkCommitBefore, checkDelta, stateKey } from '../input/transaction-input.ts';
 import { openOperations, singleOperation, transferOperations } from '../submit/account-input.ts';

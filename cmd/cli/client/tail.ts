@@ -1,6 +1,6 @@
 // `ledgerline tail` and `ledgerline get`: read the committed log from any node, or from a specific one.
 
-import { type CommittedTransaction, LedgerlineError, type TailFilter, type TailState } from '@ledgerline/client';
+import type { CommittedTransaction, TailFilter, TailState } from '@ledgerline/client';
 import { parseCursor, TailOverload } from '@ledgerline/client/internal';
 import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
 import type { TimeZone } from '../../../rpc/formats/time-zone.ts';

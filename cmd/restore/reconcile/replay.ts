@@ -13,16 +13,7 @@ import { isObstacle } from './finding.ts';
 import type { Partition } from './partition.ts';
 import type { Plan } from './plan.ts';
 import { originalsOf, replayItem, voidItem } from './replay-items.ts';
-import {
-  type Applied,
-  BATCH_COST_MAX,
-  costOf,
-  type Item,
-  LogMoved,
-  missingText,
-  ReplaySender,
-  stoppedError,
-} from './replay-sender.ts';
+import { type Applied, BATCH_COST_MAX, costOf, type Item, LogMoved, missingText, ReplaySender, stoppedError } from './replay-sender.ts';
 import { notPausedError, RUN_AGAIN } from './restored-log.ts';
 
 /** The pass starts again after a change of leader or a foreign write. So many passes in a row may commit nothing. */

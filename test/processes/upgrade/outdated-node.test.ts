@@ -36,7 +36,9 @@ test('a node and a client refuse a node of 0.7.0, and name the next step', async
   };
 
   await restartWith(await programOfVersion(context, '0.7.0'));
-  const step = new RegExp(`${outdated} runs version 0\\.7\\.0, but n\\d needs peers of 0\\.8\\.0 or later: upgrade every node to 0\\.8\\.0 first`);
+  const step = new RegExp(
+    `${outdated} runs version 0\\.7\\.0, but n\\d needs peers of 0\\.8\\.0 or later: upgrade every node to 0\\.8\\.0 first`,
+  );
   for (const id of [leader, outdated])
     await until(`${id} logs the next step`, async () => step.test(await readFile(cluster.logFile(id), 'utf8')), READY_MS);
   await assert.rejects(Ledgerline.connect(`ledgerline://${address}`, { deadlineMs: READY_MS }), {

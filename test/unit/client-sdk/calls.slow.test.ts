@@ -2,9 +2,8 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { Ledgerline } from '@ledgerline/client';
-import { isOutdatedNode } from '@ledgerline/client/internal';
+import { encodeTransaction, isOutdatedNode } from '@ledgerline/client/internal';
 import { VERSION } from '../../../rpc/version.ts';
-import { encodeTransaction } from '@ledgerline/client/internal';
 import { LIMITS } from '../../support/fake-log.ts';
 import { FakeCluster } from '../../support/fake-server.ts';
 import { eachWithCluster, failureOf } from '../../support/sdk-world.ts';

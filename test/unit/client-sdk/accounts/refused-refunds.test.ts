@@ -1,12 +1,10 @@
 // Refunds that would move the wrong money: by `amount` after a top-up, and the plain reversal of a dispute.
 import assert from 'node:assert/strict';
-import { describe, test } from 'node:test';
+import { test } from 'node:test';
 import { Ledgerline } from '@ledgerline/client';
 import { memoryLedger } from '@ledgerline/client/testing';
 import { hasToppedUpPayer } from '../../../../consensus/accounts/refund-shares.ts';
-import type { FakeCluster } from '../../../support/fake-server.ts';
 import { disputedSale, toppedUp, WALLETS } from '../../../support/refused-refunds.ts';
-import { eachWithCluster } from '../../../support/sdk-world.ts';
 
 const REFUSED = { code: 'INVALID', outcome: 'none', message: /paid out more than it received/, hint: /`amounts`.*Keep the key/ };
 

@@ -102,5 +102,4 @@ describe('account reads', () => {
       [2],
     );
   });
-
 });

@@ -187,7 +187,6 @@ describe('a refusal as too late', () => {
       ['ABORTED unknown', 'TOO_LATE unknown', 'ABORTED unknown'],
     );
   });
-
 });
 
 test('a limit that is invalid, misspelt or in the wrong place is refused, never ignored', async (t) => {

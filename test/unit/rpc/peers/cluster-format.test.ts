@@ -4,7 +4,6 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { credentials, ServerCredentials } from '@grpc/grpc-js';
 import { OutdatedNodeError } from '../../../../consensus/ports/cluster-format.ts';
-import type { FormingHello } from '../../../../consensus/ports/forming-protocol.ts';
 import type { PeerRequestHandler } from '../../../../consensus/ports/peer-requests.ts';
 import type { RpcEvent } from '../../../../rpc/events.ts';
 import { introduceTo, introductionOf, probeMember } from '../../../../rpc/peers/introduce-call.ts';
@@ -12,7 +11,19 @@ import { PeerDirectory } from '../../../../rpc/peers/peer-directory.ts';
 import { GrpcPeerRequests } from '../../../../rpc/peers/peer-requests.ts';
 import { PeerServer } from '../../../../rpc/peers/peer-server.ts';
 import { MemoryFormat } from '../../../support/local-format.ts';
-import { CLUSTER, heartbeat, isConnected, MEMBERS, memberOf, N1, N2, OWN, receiverAt, senderTo } from '../../../support/peer-world.ts';
+import {
+  CLUSTER,
+  formingHelloOf,
+  heartbeat,
+  isConnected,
+  MEMBERS,
+  memberOf,
+  N1,
+  N2,
+  OWN,
+  receiverAt,
+  senderTo,
+} from '../../../support/peer-world.ts';
 import { until } from '../../../support/until.ts';
 
 function refusalsIn(events: readonly RpcEvent[]): string[] {
@@ -72,17 +83,13 @@ test('a node that raises its format ends the open streams of a released version,
   assert.equal(isConnected(release), false);
 });
 
-function helloOf(node: typeof N1): FormingHello {
-  return { node, incarnation: memberOf(node).incarnation, configuration: '', state: 'unformed', genesis: undefined, membership: undefined };
-}
-
 /** n2, which answers introductions, and requests for snapshot bytes with `snapshotBytes`. */
 async function answering(t: TestContext, format: MemoryFormat | undefined, snapshotBytes = async () => Uint8Array.of(7)) {
   const server = await PeerServer.listen({
     address: '127.0.0.1:0',
     credentials: ServerCredentials.createInsecure(),
     log: () => undefined,
-    introduce: () => ({ kind: 'introduction', introduction: introductionOf(helloOf(N2), format) }),
+    introduce: () => ({ kind: 'introduction', introduction: introductionOf(formingHelloOf(N2), format) }),
     waitingFor: () => '',
     format,
   });
@@ -117,7 +124,7 @@ test('a probe distinguishes outdated, ready, finalized and unreachable members, 
   const members = [await answering(t, undefined), await answering(t, new MemoryFormat()), await answering(t, new MemoryFormat(2))];
   const replaced = { ...(members[1] ?? assert.fail()), incarnation: 'f'.repeat(32) };
   for (const format of [new MemoryFormat(), new MemoryFormat(2)]) {
-    const own = { hello: helloOf(N1), credentials: credentials.createInsecure(), format };
+    const own = { hello: formingHelloOf(N1), credentials: credentials.createInsecure(), format };
     const found = await Promise.all([...members, replaced].map((member) => probeMember(member, own, 2)));
     assert.deepEqual(found, ['outdated', 'ready', 'finalized', 'unreachable']);
   }
@@ -125,7 +132,7 @@ test('a probe distinguishes outdated, ready, finalized and unreachable members, 
 
 test('a member of format 2 is ready for format 3, and one of format 3 has finalized both', async (t) => {
   const members = [await answering(t, new MemoryFormat(2)), await answering(t, new MemoryFormat(3))];
-  const own = { hello: helloOf(N1), credentials: credentials.createInsecure(), format: new MemoryFormat(2) };
+  const own = { hello: formingHelloOf(N1), credentials: credentials.createInsecure(), format: new MemoryFormat(2) };
   const probe = (target: 2 | 3) => Promise.all(members.map((member) => probeMember(member, own, target)));
   assert.deepEqual(await probe(3), ['ready', 'finalized']);
   assert.deepEqual(await probe(2), ['finalized', 'finalized']);
@@ -147,7 +154,7 @@ test('a node adopts exactly the format of a member, and never a lower one', asyn
 });
 
 test('a finalized cluster cannot add a released version, and a cluster of format 1 cannot add a node of format 2', async (t) => {
-  const own = (format: MemoryFormat) => ({ hello: helloOf(N1), credentials: credentials.createInsecure(), format });
+  const own = (format: MemoryFormat) => ({ hello: formingHelloOf(N1), credentials: credentials.createInsecure(), format });
   const [release, finalized] = [await answering(t, undefined), await answering(t, new MemoryFormat(2))];
   await assert.rejects(introduceTo(release.peerAddress, own(new MemoryFormat(2))), OutdatedNodeError);
   assert.equal((await introduceTo(release.peerAddress, own(new MemoryFormat()))).isFormed, false);

@@ -1,4 +1,4 @@
-// Streams between nodes over links that stall or are slow: both transports, with and without TLS. The cases run
+// Streams between nodes over links that stall or are slow, with and without TLS. The cases run
 // concurrently, because they mostly wait.
 
 import assert from 'node:assert/strict';
@@ -19,7 +19,6 @@ import { useSteadyTime } from '../../../support/steady-time.ts';
 import { until } from '../../../support/until.ts';
 
 interface Setup {
-  readonly transport: 'a pipe' | 'gRPC';
   readonly tls: Awaited<ReturnType<typeof tlsOf>> | undefined;
 }
 
@@ -29,13 +28,10 @@ async function tlsOf(t: TestContext) {
   return { n1: await identityOf('n1'), n2: await identityOf('n2') };
 }
 
-async function connected(t: TestContext, { transport, tls }: Setup) {
+async function connected(t: TestContext, { tls }: Setup) {
   const access = accessBy(new Map(), () => undefined);
   const receiver = await receiverAt(t, tls === undefined ? {} : { credentials: tlsServerCredentials(tls.n2, access) });
   const link = await FaultyLink.to(t, receiver.server.port);
-  // Each of the two lanes first tries raw TCP, and falls back to gRPC.
-  let refusals = transport === 'gRPC' ? 2 : 0;
-  link.refuses = () => refusals-- > 0;
   const sender = senderTo(t, link.port, tls === undefined ? {} : { credentials: peerCredentials(tls.n1) });
   await until(() => isConnected(sender));
   const losses = () => sender.events.flatMap((event) => (event.kind === 'peer-lost' ? [event] : []));
@@ -44,8 +40,8 @@ async function connected(t: TestContext, { transport, tls }: Setup) {
 
 async function forEachSetup(t: TestContext, run: (t: TestContext, setup: Setup) => Promise<void>): Promise<void> {
   useSteadyTime(t);
-  const setups = [undefined, await tlsOf(t)].flatMap((tls) => (['a pipe', 'gRPC'] as const).map((transport) => ({ transport, tls })));
-  await Promise.all(setups.map((setup) => t.test(`${setup.transport}${setup.tls ? ' with TLS' : ''}`, (t) => run(t, setup))));
+  const setups = [undefined, await tlsOf(t)].map((tls) => ({ tls }));
+  await Promise.all(setups.map((setup) => t.test(setup.tls ? 'with TLS' : 'without TLS', (t) => run(t, setup))));
 }
 
 for (const direction of ['forward', 'backward'] as const) {

@@ -106,7 +106,10 @@ test('three nodes bootstrap one cluster in any start order, and each saves the s
 test('a node is found at its new address after its name first resolved to a silent one', async (t) => {
   const ports = await freePorts(3);
   const moved = { name: 'moved.test', host: '127.0.0.2' };
-  t.mock.method(dns.promises, 'lookup', async () => [{ address: moved.host, family: 4 }]);
+  const { lookup } = dns;
+  t.mock.method(dns, 'lookup', (name: string, ...rest: unknown[]) =>
+    Reflect.apply(lookup, dns, [name === moved.name ? moved.host : name, ...rest]),
+  );
   // Accepts the connection and never responds.
   const silent = createServer().listen(ports[2], '127.0.0.2');
   const sockets: Socket[] = [];

@@ -18,7 +18,7 @@ test('a connection with another call in flight can be closed when the peer reset
   const codes: unknown[] = [];
   const call = async () => {
     connection.call('/call', {
-      opened: (stream) => stream.write(Buffer.alloc(1)),
+      request: Buffer.alloc(1),
       ended: (result) => {
         codes.push(result instanceof GrpcFailure && result.code);
         connection.close();

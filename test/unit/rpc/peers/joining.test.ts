@@ -17,7 +17,7 @@ import { clusterIdOf } from '../../../../log/identity/genesis-file.ts';
 import { FormingDriver } from '../../../../rpc/peers/forming-driver.ts';
 import { PeerDirectory } from '../../../../rpc/peers/peer-directory.ts';
 import { PeerServer } from '../../../../rpc/peers/peer-server.ts';
-import { GrpcPeerTransport } from '../../../../rpc/peers/peer-transport.ts';
+import { PipePeerTransport } from '../../../../rpc/peers/peer-transport.ts';
 import { FaultyLink } from '../../../support/faulty-link.ts';
 import { until } from '../../../support/until.ts';
 
@@ -120,11 +120,12 @@ test('a new node is probed, joins once a membership names it, and is accepted by
     view: () => ({ members: [FOUNDER], appliedIndex: 6 }),
     onUnknownPeer: ({ node }) => unknownPeers.push(node),
   });
-  const transport = new GrpcPeerTransport({
+  const transport = new PipePeerTransport({
     clusterId: GENESIS.clusterId,
     id: N4,
     incarnation: asked.incarnation,
     own: () => member,
+    introducer: () => founder.introducer.introducer(),
     logEnds: () => ({ run: 'a'.repeat(16), indexes: [0] }),
     directory: new PeerDirectory(N4, [{ ...FOUNDER, peerAddress: founder.address }]),
     credentials: credentials.createInsecure(),

@@ -21,7 +21,7 @@ import type { EntryBody, NodeId, SnapshotInfo } from '../../../../consensus/voca
 import type { RpcEvent } from '../../../../rpc/events.ts';
 import { PeerDirectory } from '../../../../rpc/peers/peer-directory.ts';
 import { GrpcPeerRequests, PeerRequestError, type PeerRequestErrorCode } from '../../../../rpc/peers/peer-requests.ts';
-import { decodeAskReply, encodeAskReply } from '../../../../rpc/peers/peer-requests-codec.ts';
+import { decodeAskReply } from '../../../../rpc/peers/peer-requests-codec.ts';
 import { PeerServer } from '../../../../rpc/peers/peer-server.ts';
 import { type PeerHello, peerService } from '../../../../rpc/peers/peer-service.ts';
 import { FaultyLink } from '../../../support/faulty-link.ts';

@@ -1,10 +1,10 @@
-// The peer transport over real gRPC on loopback: messages arrive, a lost peer is reconnected, invalid peers are
+// The peer transport on loopback: messages arrive, a lost peer is reconnected, invalid peers are
 // rejected with a reason on both sides, and garbage ends only its own stream.
 import assert from 'node:assert/strict';
-import { once } from 'node:events';
+import { EventEmitter, once } from 'node:events';
 import http2 from 'node:http2';
+import { connect } from 'node:net';
 import { type TestContext, test } from 'node:test';
-import { Client, credentials, Metadata } from '@grpc/grpc-js';
 import {
   APPEND_BYTES_MAX,
   HTTP2_WINDOW_BYTES,
@@ -14,6 +14,7 @@ import {
 import type { NodeId } from '../../../../consensus/vocabulary/types.ts';
 import type { RpcEvent } from '../../../../rpc/events.ts';
 import { decodeStreamEnd, peerService } from '../../../../rpc/peers/peer-service.ts';
+import { frameLength, PipeReader, preambleOf } from '../../../../rpc/peers/pipe-format.ts';
 import { encodeFrame } from '../../../support/encode-frame.ts';
 import {
   appendOf,
@@ -192,19 +193,16 @@ test('a node accepts no streams before its bootstrap, and is dialed until then',
 
 /** Opens a stream of raw frames to n2, and records its outcome. */
 function rawStream(t: TestContext, port: number): { write(frame: Buffer): void; accepted: Promise<unknown>; end: Promise<string> } {
-  const client = new Client(`127.0.0.1:${port}`, credentials.createInsecure(), { 'grpc.use_local_subchannel_pool': 1 });
-  t.after(() => client.close());
-  const { path, requestSerialize, responseDeserialize } = peerService.control;
-  let resolveEnd: (reason: string) => void = () => undefined;
-  const end = new Promise<string>((resolve) => {
-    resolveEnd = resolve;
-  });
-  const call = client.makeClientStreamRequest(path, requestSerialize, responseDeserialize, new Metadata(), (error, value) => {
-    const refusal = error === null ? decodeStreamEnd(value ?? Buffer.alloc(0)) : undefined;
-    resolveEnd(error === null ? `${refusal?.code}: ${refusal?.detail}` : `status ${error.code}`);
-  });
-  call.on('error', () => undefined);
-  return { write: (frame) => call.write(frame), accepted: once(call, 'metadata'), end };
+  const socket = connect(port, '127.0.0.1').on('error', () => undefined);
+  t.after(() => socket.destroy());
+  const replies = new EventEmitter();
+  const reader = new PipeReader({ frame: (frame) => replies.emit(frame.length === 0 ? 'accepted' : 'end', decodeStreamEnd(frame)) }, 4_096);
+  socket.on('data', (bytes: Buffer) => reader.read(bytes)).write(preambleOf('control'));
+  return {
+    write: (frame) => socket.write(Buffer.concat([frameLength(frame.length), frame])),
+    accepted: once(replies, 'accepted'),
+    end: once(replies, 'end').then(([refusal]) => `${refusal.code}: ${refusal.detail}`),
+  };
 }
 
 test('frames that break the protocol end their stream with a reason, are logged, and disturb no other stream', async (t) => {
@@ -214,9 +212,8 @@ test('frames that break the protocol end their stream with a reason, are logged,
   await until(() => isConnected(friend), 'connected');
   const beforeHello: [Buffer, RegExp][] = [
     [Buffer.from('GET / HTTP/1.1'), /^MALFORMED: /],
-    [Buffer.alloc(0), /has no Hello/],
     [encodeFrame([heartbeat(1)]), /has no Hello/],
-    [Buffer.alloc(PEER_HELLO_BYTES_MAX + 1, 1), /a first frame of 4097 bytes/],
+    [Buffer.alloc(PEER_HELLO_BYTES_MAX + 1, 1), /a frame of 4097 bytes/],
     [startFrame({ protocolMin: 2, protocolMax: 2 }), /^PROTOCOL: .*run releases that have a version in common/],
   ];
   for (const [frame, reason] of beforeHello) {
@@ -249,13 +246,12 @@ test('bytes that are not HTTP/2 or not gRPC do not affect the node', async (t) =
   const { port } = receiver.server;
   const session = http2.connect(`http://127.0.0.1:${port}`);
   session.on('error', () => undefined);
-  const request = session.request({ ':method': 'POST', ':path': peerService.control.path, 'content-type': 'application/grpc' });
+  const request = session.request({ ':method': 'POST', ':path': peerService.ask.path, 'content-type': 'application/grpc' });
   request.on('error', () => undefined);
   request.end(Buffer.from([0, 0, 0, 0, 200, 1, 2, 3]));
   request.resume();
   await once(request, 'close');
   session.destroy();
-  const { connect } = await import('node:net');
   const socket = connect(port, '127.0.0.1');
   socket.on('error', () => undefined);
   socket.resume();

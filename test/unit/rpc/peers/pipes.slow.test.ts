@@ -1,4 +1,4 @@
-// The raw TCP peer transport: framing across arbitrary chunk boundaries, and the fallback to gRPC.
+// The raw TCP peer transport: framing across arbitrary chunk boundaries, refusals, stalls and backpressure.
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
@@ -11,7 +11,7 @@ import { ALIVE, frameLength, PipeReader, preambleOf } from '../../../../rpc/peer
 import { PipeStream } from '../../../../rpc/peers/pipe-stream.ts';
 import { encodeFrame } from '../../../support/encode-frame.ts';
 import { seeded } from '../../../support/log-fixture.ts';
-import { appendOf, heartbeat, INCARNATIONS, isConnected, N2, N3, receiverAt, senderTo, startFrame } from '../../../support/peer-world.ts';
+import { appendOf, heartbeat, isConnected, N2, receiverAt, senderTo, startFrame } from '../../../support/peer-world.ts';
 import { until } from '../../../support/until.ts';
 
 test('frames are reassembled across any chunk boundaries', () => {
@@ -74,7 +74,7 @@ async function relayTo(t: TestContext, port: number, lets: (first: string) => bo
   return relay;
 }
 
-test('two nodes that support raw TCP use only raw TCP', async (t) => {
+test('two nodes use only raw TCP', async (t) => {
   const receiver = await receiverAt(t);
   const relay = await relayTo(t, receiver.server.port);
   const sender = senderTo(t, relay.port);
@@ -85,33 +85,14 @@ test('two nodes that support raw TCP use only raw TCP', async (t) => {
   assert.deepEqual(relay.begun, ['LLP', 'LLP']);
 });
 
-test('a node without raw TCP support is reached by gRPC', async (t) => {
+test('a pipe that is closed without a reason is redialed, and its loss is logged once', async (t) => {
   const receiver = await receiverAt(t);
-  const relay = await relayTo(t, receiver.server.port, (first) => first !== 'LLP');
+  let pipes = 0;
+  const relay = await relayTo(t, receiver.server.port, (first) => first !== 'LLP' || ++pipes > 8);
   const sender = senderTo(t, relay.port);
   await until(() => isConnected(sender));
-  sender.transport.send(N2, appendOf(300_000));
-  await until(() => receiver.received.length === 1);
-  assert.deepEqual(relay.begun, ['LLP', 'LLP', 'PRI', 'PRI']);
-  assert.deepEqual(
-    sender.events.map(({ kind }) => kind),
-    ['peer-connected', 'peer-connected'],
-    'nothing was lost on the way',
-  );
-});
-
-test('a node that was down when it was dialed still gets raw TCP, and one that never answers it gets gRPC', async (t) => {
-  const receiver = await receiverAt(t);
-  let isAway = true;
-  const away = await relayTo(t, receiver.server.port, (first) => {
-    if (first === 'PRI') isAway = false;
-    return isAway ? undefined : true;
-  });
-  const mute = await relayTo(t, receiver.server.port, (first) => (first === 'PRI' ? true : undefined));
-  const senders = [senderTo(t, away.port), senderTo(t, mute.port, { id: N3, incarnation: INCARNATIONS.n3 ?? '' })];
-  await until(() => senders.every(isConnected));
-  assert.deepEqual(away.begun.toSorted(), ['LLP', 'LLP', 'LLP', 'LLP', 'PRI', 'PRI']);
-  assert.deepEqual(mute.begun.toSorted(), ['LLP', 'LLP', 'LLP', 'LLP', 'PRI', 'PRI', 'PRI', 'PRI']);
+  const reasons = sender.events.flatMap((event) => (event.kind === 'peer-lost' ? [event.reason] : []));
+  assert.deepEqual(reasons, Array(2).fill(`the connection to 127.0.0.1:${relay.port} failed or was lost`));
 });
 
 test('a raw TCP connection whose peer goes silent is closed and redialed', async (t) => {

@@ -55,8 +55,6 @@ const LEAST: Readonly<Record<string, Role>> = {
   '/grpc.reflection.v1.ServerReflection/ServerReflectionInfo': 'reader',
   '/grpc.reflection.v1alpha.ServerReflection/ServerReflectionInfo': 'reader',
   '/ledgerline.peer.v1.Peer/Introduce': 'node',
-  '/ledgerline.peer.v1.Peer/Control': 'node',
-  '/ledgerline.peer.v1.Peer/Bulk': 'node',
   '/ledgerline.peer.v1.Peer/Ask': 'node',
 };
 

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { X509Certificate } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { after, before, test } from 'node:test';
-import { connect } from 'node:tls';
+import { connect, createSecureContext } from 'node:tls';
 import type { TlsOptions } from '@ledgerline/client';
 import { TlsIdentity } from '@ledgerline/client/internal';
 import type { FormingHello } from '../../../../consensus/ports/forming-protocol.ts';
@@ -30,6 +30,10 @@ before(async () => {
 after(() => cleanups.run());
 
 const contextOf = async (node: string) => TlsIdentity.open(await authority.issue(`/O=ledgerline-node/CN=${node}`));
+
+async function pemOf({ ca, certificate, key }: TlsOptions) {
+  return { ca: await readFile(ca), cert: await readFile(certificate), key: await readFile(key) };
+}
 
 /** What was logged about a peer that is not trusted. */
 function reasons(events: readonly RpcEvent[]): string[] {
@@ -78,6 +82,22 @@ test('a node that responds with another node’s certificate is rejected', async
   });
   const sender = senderTo(t, receiver.server.port, { credentials: peerCredentials(await contextOf('n1')) });
   assert.match(await firstReason(sender), /is not trusted: the node has the certificate of 'n3', not of n2$/);
+});
+
+test('a node whose pipes are closed because of its certificate logs the reason', async (t) => {
+  const access = accessBy(new Map(), () => undefined);
+  const receiver = await receiverAt(t, { credentials: tlsServerCredentials(await contextOf('n2'), access) });
+  for (const [files, reason] of [
+    [await authority.issue('/O=ledgerline-admin/CN=n1'), /refuses this node: .*O=ledgerline-admin/],
+    [await authority.issue('/O=ledgerline-node/CN=n1', -1), /refuses this node: .*expired/],
+  ] as const) {
+    const identity = { secureContext: createSecureContext(await pemOf(files)), isPlainAccepted: false } as TlsIdentity;
+    const { events, transport } = senderTo(t, receiver.server.port, { credentials: peerCredentials(identity) });
+    await until(() => reasons(events).some((logged) => /refuses this node/.test(logged)));
+    assert.match(reasons(events).join('\n'), reason);
+    transport.close();
+  }
+  assert.deepEqual(receiver.accepted, []);
 });
 
 test('raw TCP connections require a valid node certificate, even while plaintext connections are accepted', async (t) => {

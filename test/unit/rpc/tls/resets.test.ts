@@ -6,7 +6,7 @@ import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { after, test } from 'node:test';
 import type { ChannelCredentials } from '@grpc/grpc-js';
 import { dialCredentials, NodeConnection, TlsIdentity } from '@ledgerline/client/internal';
-import { GrpcConnection, messagePrefix } from '../../../../rpc/peers/grpc-connection.ts';
+import { GrpcConnection } from '../../../../rpc/peers/grpc-connection.ts';
 import { Authority } from '../../../support/certificates.ts';
 import { N2 } from '../../../support/peer-world.ts';
 import { Cleanups } from '../../../support/processes.ts';
@@ -27,7 +27,7 @@ const DIALERS: Record<string, Dial> = {
     const connection = new GrpcConnection({ address, to: N2, credentials });
     const call = async () =>
       connection.acceptsCalls &&
-      new Promise((ended) => connection.call('/call', { opened: (stream) => stream.end(messagePrefix(0)), ended }));
+      new Promise((ended) => connection.call('/call', { request: Buffer.alloc(0), ended }));
     return { call, close: () => connection.close() };
   },
 };
@@ -55,7 +55,7 @@ for (const [name, dial] of Object.entries(DIALERS)) {
     front.cork();
     for (const stream of streams) {
       stream.respond({ 'content-type': 'application/grpc' }, { waitForTrailers: true });
-      stream.once('wantTrailers', () => stream.sendTrailers({ 'grpc-status': 0 })).end(messagePrefix(0));
+      stream.once('wantTrailers', () => stream.sendTrailers({ 'grpc-status': 0 })).end(Buffer.alloc(5));
       await once(stream, 'close');
     }
     assert.notEqual(front.writableLength, 0);

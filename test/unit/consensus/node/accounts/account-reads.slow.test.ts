@@ -1,14 +1,13 @@
 // Account reads from the SDK to a cluster of real nodes in memory: followers, restarts, retention and failures.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type AccountStatementOptions, type Accounts, Ledgerline } from '@ledgerline/client';
+import type { AccountStatementOptions, Accounts } from '@ledgerline/client';
 import { READ_DELAY_MS_MAX } from '../../../../../consensus/node/background/read-throttle.ts';
 import type { AccountScan, AccountScanQuery, DatedStatementQuery } from '../../../../../consensus/ports/account-reads.ts';
 import type { EntryRange } from '../../../../../consensus/ports/partition-storage.ts';
 import type { StorageOptions } from '../../../../../consensus/ports/storage-options.ts';
 import { worldOf } from '../../../../support/account-cluster.ts';
 import { collect } from '../../../../support/account-journal.ts';
-import { FakeCluster } from '../../../../support/fake-server.ts';
 import type { Host } from '../../../../support/node-cluster.ts';
 
 const COMPACTING: Partial<StorageOptions> = { retention: { keep: 'snapshot' } };
@@ -242,13 +241,13 @@ test('reads are NOT_FINALIZED only if no node can answer', async (t) => {
   assert.equal((await run(collect(mixed.list()))).length, 5);
 
   const accounts = await connect([leader, follower], () => unfinalized);
-    const reads = [
-      () => accounts.get('a'),
-      () => accounts.totals(),
-      () => collect(accounts.statement('a')),
-      () => collect(accounts.holds('a')),
-    ];
-    for (const read of reads) await assert.rejects(run<unknown>(read()), { code: 'NOT_FINALIZED', message: /ledgerline upgrade finalize/ });
+  const reads = [
+    () => accounts.get('a'),
+    () => accounts.totals(),
+    () => collect(accounts.statement('a')),
+    () => collect(accounts.holds('a')),
+  ];
+  for (const read of reads) await assert.rejects(run<unknown>(read()), { code: 'NOT_FINALIZED', message: /ledgerline upgrade finalize/ });
 });
 
 test('bulk reads of accounts are reported for the audit log, and a lookup of a few is not', async (t) => {
