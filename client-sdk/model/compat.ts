@@ -1,6 +1,5 @@
-// The translations for earlier releases: the decline codes that their clients know, and what a leader logs in cluster
-// format 2, until the upgrade is finalized. That format also has no annotations.
-import { DECLINE_REASONS, type Decline, type DeclineReason } from './account-codes.ts';
+// The decline codes that clients of every protocol version know, and the fields of a grant.
+import { DECLINE_REASONS, type DeclineReason } from './account-codes.ts';
 import type { SubmittedOperation } from './account-operations.gen.ts';
 
 /** The fields of a grant, with one character for each byte of text. */
@@ -18,15 +17,4 @@ export function declineCodesOf(reason: DeclineReason): { readonly code: number; 
 
 export function declineReasonOf(code: number, exactCode: number): DeclineReason | undefined {
   return DECLINE_REASONS[exactCode] ?? DECLINE_REASONS[code];
-}
-
-/** Holds are not indexed, and a change of a hold records neither the captured amount nor the expiry. */
-export function format2Mutation<Mutation extends { readonly kind: string }>(mutation: Mutation): Mutation {
-  if (mutation.kind === 'hold') return { ...mutation, isIndexed: false };
-  return mutation.kind === 'revision' ? { ...mutation, kind: 'change' } : mutation;
-}
-
-/** A decline does not record the index of its operation. */
-export function format2Decline({ reason, leg, account }: Decline): Decline {
-  return { reason, leg, account };
 }

@@ -18,6 +18,9 @@ export type ClusterFormat = keyof typeof FORMATS;
 /** The format of a new cluster, and the result of `upgrade finalize`. */
 export const NEWEST_CLUSTER_FORMAT = Object.keys(FORMATS).length as ClusterFormat;
 
+/** A node raises its data to this format when it starts. It is the newest format of the previous release. */
+export const OLDEST_WRITTEN_FORMAT: ClusterFormat = 5;
+
 interface Operation {
   readonly kind: string;
 }

@@ -1,6 +1,6 @@
 // The cluster format of a running node. Raises it on disk first, then in memory, and then notifies the peer
 // connections. See docs/internals/cluster-format.md.
-import { type ClusterFormat, highestFormat, type LocalFormat } from '../../consensus/ports/cluster-format.ts';
+import { type ClusterFormat, highestFormat, type LocalFormat, OLDEST_WRITTEN_FORMAT } from '../../consensus/ports/cluster-format.ts';
 import { messageOf } from '../../consensus/vocabulary/message-of.ts';
 import type { DataDirectory } from '../../log/data-directory.ts';
 import { Serial } from '../../log/keys/serial.ts';
@@ -26,9 +26,15 @@ export class NodeFormat implements LocalFormat {
     this.#current = stores.directory.format;
   }
 
-  /** Completes the upgrade if one store has a lower format, as happens after a crash or if it was deleted. */
-  static async open(stores: FormatStores, log: Log): Promise<NodeFormat> {
-    await raiseStores(stores, highestFormat(stores.directory.format, stores.keyIndex.format));
+  /**
+   * Raises the data of an earlier release to `OLDEST_WRITTEN_FORMAT`. Also completes the upgrade if one store has a
+   * lower format, as happens after a crash or if it was deleted.
+   */
+  static async open(stores: FormatStores, log: Log, oldestWritten = OLDEST_WRITTEN_FORMAT): Promise<NodeFormat> {
+    const stored = highestFormat(stores.directory.format, stores.keyIndex.format);
+    const format = highestFormat(stored, oldestWritten);
+    await raiseStores(stores, format);
+    if (format > stored) log('format-raised', { format, cause: 'this version writes no lower format' });
     return new NodeFormat(stores, log);
   }
 

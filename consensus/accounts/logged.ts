@@ -3,7 +3,6 @@
 
 import type { Annotations } from '#model/annotations.js';
 import { ByteWriter, bytesOf } from '#model/bytes.js';
-import { format2Mutation } from '#model/compat.js';
 import { beginEffects, EFFECTS_HEADER_BYTES, endEffects } from '#model/effects-layout.js';
 import { emptyOutcome, type Outcome, writeAnnotations, writeMovements } from '#model/outcome.js';
 import { writeHeader } from '#model/protobuf-fields.js';
@@ -20,23 +19,17 @@ export interface Decided extends Submission {
   readonly effects: Uint8Array;
 }
 
-/** The cluster format in which a transaction is logged. Format 2 does not record the annotations. */
-export interface Recording extends Annotations {
-  readonly format: 2 | 3;
-}
-
 const writer = new ByteWriter();
 
-export function acceptedTransaction(submission: Submission, draft: Draft, recording: Recording): Decided {
-  let annotationBytes = beginAnnotated(recording);
+export function acceptedTransaction(submission: Submission, draft: Draft, annotations: Annotations): Decided {
+  let annotationBytes = beginAnnotated(annotations);
   for (const drafted of draft.mutations) {
-    const current: Mutation = drafted.kind === 'hold' ? { ...drafted, isIndexed: true } : drafted;
-    const mutation = recording.format === 2 ? format2Mutation<Mutation>(current) : current;
+    const mutation: Mutation = drafted.kind === 'hold' ? { ...drafted, isIndexed: true } : drafted;
     writeMutation(writer, mutation);
     if (mutation.kind === 'revision') annotationBytes += REVISION_EXTRA_BYTES;
   }
   const outcomeAt = writer.length;
-  annotationBytes += writeOutcome(draftOutcome(draft), recording);
+  annotationBytes += writeOutcome(draftOutcome(draft), annotations);
   // A batch with an empty outcome is invalid. An unauthenticated change of a grant therefore gets an empty `caller`.
   if (writer.length === outcomeAt) writeHeader(writer, 5, 0);
   const { key, content, seen, locks, hasDeltas, bytes } = submission;
@@ -47,17 +40,17 @@ export function acceptedTransaction(submission: Submission, draft: Draft, record
 export function declinedTransaction(
   { key, content, accounts }: Submission,
   { decline, attempt }: { readonly decline: Decline; readonly attempt: Attempt | undefined },
-  recording: Recording,
+  annotations: Annotations,
 ): Decided {
   writeBareTransaction(writer, VOID_TYPE, key.kind, defined(accounts, 'the account operations of a decline').keyBytes);
   const bytes = writer.take();
-  beginAnnotated(recording);
+  beginAnnotated(annotations);
   writeMutation(writer, { kind: 'decline', decline });
   const outcomeAt = writer.length;
   const outcome = emptyOutcome();
   outcome.decline = decline;
   outcome.attempted = attempt && { from: attempt.from ?? '', to: attempt.to ?? '', amount: `${attempt.amount ?? ''}` };
-  writeOutcome(outcome, recording);
+  writeOutcome(outcome, annotations);
   return { key, content, seen: undefined, locks: [], isVoid: true, hasDeltas: false, bytes, effects: takeEffects(outcomeAt) };
 }
 
@@ -68,18 +61,16 @@ export function expiryRequest({ id, digest }: Hold, key: Key & { readonly kind: 
 }
 
 /** Returns the size of the mutations that it writes. */
-function beginAnnotated({ format, effectiveAt, tags }: Recording): number {
+function beginAnnotated({ effectiveAt, tags }: Annotations): number {
   beginEffects(writer);
-  if (format === 2) return 0;
   if (effectiveAt !== undefined) writeMutation(writer, { kind: 'date', time: effectiveAt });
   if (tags !== '') writeMutation(writer, { kind: 'tags', tags });
   return writer.length - EFFECTS_HEADER_BYTES;
 }
 
 /** Completes the outcome with the annotations, and returns their size. */
-function writeOutcome(outcome: Outcome, { format, caller, effectiveAt, tags }: Recording): number {
+function writeOutcome(outcome: Outcome, { caller, effectiveAt, tags }: Annotations): number {
   writeMovements(writer, outcome);
-  if (format === 2) return 0;
   const { length } = writer;
   outcome.caller = caller?.name || undefined;
   outcome.via = caller?.via;

@@ -385,11 +385,7 @@ function isUrgentWrite({ write, replies }: Ready): boolean {
   return write?.append?.source.kind === 'no-op' || replies.some(({ kind }) => kind !== 'append-accepted');
 }
 
-function ledgerOf(
-  { genesis, partition, seed, budget, accountMemory, clusterFormat }: PartitionContext,
-  start: StartingPoint,
-  pause: Pause,
-): Ledger {
+function ledgerOf({ genesis, partition, seed, budget, accountMemory }: PartitionContext, start: StartingPoint, pause: Pause): Ledger {
   const isPaused = () => pause.state !== 'resumed';
   const hasAccountsCapacity = accountMemory.admits.bind(accountMemory);
   const options = {
@@ -397,7 +393,6 @@ function ledgerOf(
     namedKeysIndexedThrough: start.indexedThrough,
     seed,
     hasAccountsCapacity,
-    clusterFormat,
     isPaused,
   };
   const { snapshot } = start;

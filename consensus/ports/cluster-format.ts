@@ -1,8 +1,8 @@
 // The cluster format of a node, and the irreversible upgrade to the next format. See docs/compatibility.md.
-import { type ClusterFormat, isClusterFormat, NEWEST_CLUSTER_FORMAT } from '#model/formats.js';
+import { type ClusterFormat, isClusterFormat, NEWEST_CLUSTER_FORMAT, OLDEST_WRITTEN_FORMAT } from '#model/formats.js';
 import type { NodeId, Refusal } from '../vocabulary/types.ts';
 
-export { type ClusterFormat, isClusterFormat, NEWEST_CLUSTER_FORMAT };
+export { type ClusterFormat, isClusterFormat, NEWEST_CLUSTER_FORMAT, OLDEST_WRITTEN_FORMAT };
 
 /** The highest of these formats that this version supports, or 1 if there is none. */
 export function highestFormat(...formats: readonly number[]): ClusterFormat {

@@ -320,7 +320,7 @@ export interface PartitionService {
   readState(query: StateQuery, at: ReadAt, timeoutMs: number, schedule?: ReadScheduler): Promise<StateAnswer | Refusal>;
   /**
    * A linearizable read of the applied accounts, on any node. Refuses with `OVERLOADED` if the node cannot catch up in
-   * time, is restoring a snapshot or cannot read the archive, and with `NOT_FINALIZED`, `COMPACTED` or `INVALID` as
+   * time, is restoring a snapshot or cannot read the archive, and with `COMPACTED` or `INVALID` as
    * client.proto specifies.
    */
   readAccounts(query: AccountQuery, options: AccountReadOptions): Promise<AccountAnswer | Refusal>;

@@ -467,7 +467,7 @@ export const SNAPSHOT_CHECK_MS = 1_000;
 /** How long a follower gives the leader to make the archive restorable before it completes a snapshot itself. */
 export const SNAPSHOT_TAKEOVER_MS = 60_000;
 /**
- * Rate limit for writing state and named keys to a snapshot. It takes a twelfth of a core (measured: 36 ms of CPU per
+ * Rate limit for writing the key-value state to a snapshot. It takes a twelfth of a core (measured: 36 ms of CPU per
  * MiB, nearly all in LevelDB), and adds a few writes per second to those of the log.
  */
 export const SNAPSHOT_PAIRS_BYTES_PER_SECOND = 2 * MiB;

@@ -1,15 +1,9 @@
 // What a restore reads from a backup or an archive, and the implementation for a backup.
 import type { ClusterFormat } from '../../consensus/ports/cluster-format.ts';
-import type { Disk } from '../../consensus/ports/disk.ts';
 import type { Entry, SnapshotInfo } from '../../consensus/vocabulary/types.ts';
 import { type Ancestry, descendFrom } from '../format/ancestry.ts';
-import { withFile } from '../inspect/partition-inventory.ts';
-import { readSnapshotRecords } from '../snapshots/snapshot-reader.ts';
 import type { BackedUpPartition, History, PartitionRange } from './manifest.ts';
 import { type BackupSource, backupSnapshot, fileBytes, readBackupEntries } from './reading.ts';
-
-/** The tag byte of the first accounts record in the `tables` section of a snapshot. */
-const ACCOUNTS_RECORD = 3;
 
 export interface SnapshotSource {
   readonly info: SnapshotInfo;
@@ -17,8 +11,6 @@ export interface SnapshotSource {
   readonly location: string;
   /** Yields the bytes of the file from `position` on. */
   bytes(position: number): AsyncIterable<Uint8Array>;
-  /** Whether the snapshot requires cluster format 2. Absent if the history always has that format. */
-  hasAccounts?(): Promise<boolean>;
 }
 
 export interface PartitionSource extends PartitionRange {
@@ -93,17 +85,5 @@ async function snapshotOf(source: BackupSource, partition: BackedUpPartition): P
     info,
     location: path,
     bytes: (position) => fileBytes(source.disk, path, position),
-    hasAccounts: () => snapshotHasAccounts(source.disk, path),
   };
-}
-
-/** Stops reading after the `tables` section. Throws `CORRUPT`, `VERSION`. */
-function snapshotHasAccounts(disk: Disk, path: string): Promise<boolean> {
-  return withFile(disk, path, async (file) => {
-    for await (const { section, bytes } of readSnapshotRecords({ file, path })) {
-      if (section === 'tables' && bytes[0] === ACCOUNTS_RECORD) return true;
-      if (section === 'named-keys' || section === 'state') break;
-    }
-    return false;
-  });
 }

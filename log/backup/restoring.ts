@@ -5,7 +5,6 @@
 import type { PartitionStorage } from '../../consensus/ports/partition-storage.ts';
 import type { SnapshotRecord, SnapshotStore } from '../../consensus/ports/snapshot-store.ts';
 import { assert } from '../../consensus/vocabulary/assert.ts';
-import { batchHasEffects, isBatch } from '../../consensus/vocabulary/batch.ts';
 import type { Entry } from '../../consensus/vocabulary/types.ts';
 import { type DataDirectory, type DataDirectoryOptions, openDataDirectory } from '../data-directory.ts';
 import { asLogError } from '../format/errors.ts';
@@ -72,7 +71,6 @@ async function restorePartition(source: HistorySource, { directory, partition, o
   const storage = await directory.openPartition(partition.partition);
   if (base.index > 0) {
     const snapshots = await directory.openSnapshots(partition.partition);
-    if (directory.format === 1 && (await (await partition.snapshot()).hasAccounts?.())) await directory.raiseFormat(2);
     await restoreSnapshot({ partition, snapshots, observer });
     if (storage.base.index < base.index) await storage.reset(base);
     await observer.onSnapshot?.(partition, snapshots.read(base.index));
@@ -115,12 +113,11 @@ export async function receiveSnapshot(
 }
 
 async function restoreEntries(source: HistorySource, target: PartitionTarget & { readonly storage: PartitionStorage }): Promise<void> {
-  const { directory, partition, storage, observer } = target;
+  const { partition, storage, observer } = target;
   const appender = await EntryAppender.open(storage);
   try {
     if (storage.lastIndex < partition.last.index) {
       for await (const entry of partition.entries(storage.lastIndex + 1)) {
-        if (directory.format === 1 && entryHasAccounts(entry)) await directory.raiseFormat(2);
         await appender.add(entry);
         await observer.onEntry?.(partition.partition, entry);
         observer.onProgress(entry.payload.length);
@@ -132,12 +129,4 @@ async function restoreEntries(source: HistorySource, target: PartitionTarget & {
     throw backupDamaged(error.message, { file: source.location, index: error.index }, error);
   }
   assert(isSameEnd(appender.end, endOf(partition.last)), 'the restored log ends where the manifest does');
-}
-
-/**
- * Recognizes data of cluster format 2 by its content. Before 0.2.0, `backup save` copies such data without parsing it,
- * and writes a manifest of version 1. See FORMAT.md ("Account effects").
- */
-function entryHasAccounts({ type, payload, count }: Entry): boolean {
-  return type === 'batch' && isBatch(payload, count) && batchHasEffects(payload, count);
 }

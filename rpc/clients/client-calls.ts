@@ -4,7 +4,13 @@
 import type { Snapshot } from '@ledgerline/client';
 import * as client from '@ledgerline/client/internal';
 import type { Ancestor } from '#protocol';
-import { type ClusterFormat, isClusterFormat, NEWEST_CLUSTER_FORMAT, type UpgradeService } from '../../consensus/ports/cluster-format.ts';
+import {
+  type ClusterFormat,
+  isClusterFormat,
+  NEWEST_CLUSTER_FORMAT,
+  OLDEST_WRITTEN_FORMAT,
+  type UpgradeService,
+} from '../../consensus/ports/cluster-format.ts';
 import {
   type MembersChange,
   type NodeService,
@@ -110,7 +116,7 @@ function storageOf(partition: PartitionService): client.StorageDescription {
   return { ...storage, damage: ranges, damagedRanges: damage.length };
 }
 
-export async function readState(node: NodeService, request: Buffer, { schedulerOf }: CallReads, format: ClusterFormat): Promise<Buffer> {
+export async function readState(node: NodeService, request: Buffer, { schedulerOf }: CallReads): Promise<Buffer> {
   const { hello, partition, at, query, timeoutMs } = client.decodeReadStateRequest(request, STATE_READ_KEYS_MAX);
   const serverHello = negotiateProtocol(node, hello);
   checkQuery(query);
@@ -118,8 +124,7 @@ export async function readState(node: NodeService, request: Buffer, { schedulerO
   const answer = await service.readState(withLockIds(query), at, Math.min(timeoutMs, client.STATE_WAIT_MS_MAX), schedulerOf(partition));
   checkNotRedirected(service, answer);
   if (!isSendable(answer)) return client.encodeReadStateResponse({ hello: serverHello, answer: VALUES_TOO_LARGE });
-  // Before format 2, a node of an earlier release could become leader and refuse a retry of a pipelined transaction.
-  const supportsPipelining = answer.kind === 'values' && format >= 2;
+  const supportsPipelining = answer.kind === 'values';
   return client.encodeReadStateResponse({ hello: serverHello, answer: supportsPipelining ? { ...answer, supportsPipelining } : answer });
 }
 
@@ -178,8 +183,8 @@ export async function changeMembers(node: NodeService, request: Buffer, deadline
 }
 
 export async function finalizeUpgrade(node: NodeService, request: Buffer, upgrade: UpgradeService): Promise<Buffer> {
-  // A client of version 0.2.0 names no format. It must not rule out a rollback to its own version.
-  const { hello: offered, format = 2 } = client.decodeFinalizeUpgradeRequest(request);
+  // A request that names no format must not rule out a rollback.
+  const { hello: offered, format = OLDEST_WRITTEN_FORMAT } = client.decodeFinalizeUpgradeRequest(request);
   const hello = negotiateProtocol(node, offered);
   const detail = `this node supports cluster formats up to ${NEWEST_CLUSTER_FORMAT}, not ${format}`;
   const answer = isClusterFormat(format)

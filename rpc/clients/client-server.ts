@@ -243,7 +243,7 @@ export class ClientServer {
     const reads: Record<client.StreamedMethod, UnaryHandler<UnaryCall>> = {
       lookup: this.#readHandler('lookup', lookUp),
       committedOffset: this.#handler('committedOffset', calls.readCommittedOffset),
-      readState: this.#readHandler('readState', (node, request, reads) => calls.readState(node, request, reads, this.#upgrade.format())),
+      readState: this.#readHandler('readState', calls.readState),
       readAccounts: this.#readHandler('readAccounts', readAccounts),
     };
     this.#server.addService(client.ledgerService, {

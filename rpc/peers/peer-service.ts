@@ -4,7 +4,7 @@
 
 import type { MethodDefinition } from '@grpc/grpc-js';
 import { FORMATS, isClusterFormat } from '#model/formats.js';
-import { description, type Field, scalars, versionField } from '#protocol';
+import { description, type Field, isOutdatedNode, OLDEST_NODE_VERSION, scalars, versionField } from '#protocol';
 import { type LocalFormat, NEWEST_CLUSTER_FORMAT } from '../../consensus/ports/cluster-format.ts';
 import type { FormingHello } from '../../consensus/ports/forming-protocol.ts';
 import { isRun, type LogEnds } from '../../consensus/ports/log-ends.ts';
@@ -97,9 +97,10 @@ export type IntroduceReply =
   | { readonly kind: 'introduction'; readonly introduction: Introduction }
   | { readonly kind: 'refused'; readonly refusal: PeerRefusal };
 
-/** The first release that supports a cluster format above 1. */
+/** The first release that supports a cluster format, and that this node accepts as a peer. */
 export function firstReleaseOf(format: number): string {
-  return FORMATS[isClusterFormat(format) ? format : NEWEST_CLUSTER_FORMAT].release;
+  const { release } = FORMATS[isClusterFormat(format) ? format : NEWEST_CLUSTER_FORMAT];
+  return isOutdatedNode(release) ? OLDEST_NODE_VERSION : release;
 }
 
 /** Returns a refusal if the two nodes have no protocol version in common. */

@@ -173,13 +173,6 @@ export const ACCOUNT_BUGS = {
     replace: 'accountEnvelope',
     unit: 'unit/client-sdk/codec/fast-parser: the fast parser accepts only what the general parser accepts, and returns the same values',
   },
-  'transfer-row-before-finalize': {
-    story: 'A cluster that can still be rolled back writes transfer rows.',
-    file: 'consensus/ledger/ledger.js',
-    find: 'this.#clusterFormat() < 3 || ',
-    replace: '',
-    unit: `${GROUP_TESTS}: has the effects of the rules in cluster format 2, whatever is pending`,
-  },
   'transfer-row-drops-locks': {
     story: 'A transfer with a lock is logged without it.',
     file: 'rpc/protocol/envelope.js',

@@ -348,9 +348,9 @@ export const GRANT_BUGS = {
   'read-takes-grant-too-early': {
     story: 'A follower checks a read before it has caught up, and so misses a revocation.',
     file: READS,
-    find: '{ timeoutMs, schedule, scope, isCancelled }) {\n        const grant = (await this.#catchUp(query.kind, timeoutMs)) ?? this.#authorize(query, scope);',
+    find: '{ timeoutMs, schedule, scope, isCancelled }) {\n        const grant = (await this.#catchUp(timeoutMs)) ?? this.#authorize(query, scope);',
     replace:
-      '{ timeoutMs, schedule, scope, isCancelled }) { const early = this.#authorize(query, scope); const grant = (await this.#catchUp(query.kind, timeoutMs)) ?? early;',
+      '{ timeoutMs, schedule, scope, isCancelled }) { const early = this.#authorize(query, scope); const grant = (await this.#catchUp(timeoutMs)) ?? early;',
     simulator: ['grants'],
   },
   'snapshot-forgets-grants': {

@@ -2,7 +2,7 @@
 import type { Bug } from './bug.ts';
 
 const testOf = (commit: string): string =>
-  `processes/upgrade/stored-requests: no request that ${commit} stored pays again, before or after the upgrade is finalized`;
+  `processes/upgrade/stored-requests: no request that ${commit} stored pays again, on any leader`;
 
 export const RETRY_BUGS = {
   'padded-import-key-forgotten': {

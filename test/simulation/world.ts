@@ -3,11 +3,13 @@
 
 import type { Random } from '../../cmd/shared/random.ts';
 import type { TraceRecord } from '../../consensus/core/trace.ts';
+import { Ledger } from '../../consensus/ledger/ledger.ts';
 import { genesisMembership } from '../../consensus/ports/membership.ts';
 import type { Genesis, NodeId } from '../../consensus/vocabulary/types.ts';
 import type { HistorySource } from '../../log/backup/history-source.ts';
 import { decodeFrame } from '../../rpc/peers/peer-codec.ts';
 import { encodeFrame } from '../support/encode-frame.ts';
+import { logInFormat2 } from '../support/format-2-writer.ts';
 import { SCOPED_CALLERS } from '../support/grant-requests.ts';
 import { AccountChecker } from './account-checker.ts';
 import { AccountReader } from './account-reader.ts';
@@ -203,7 +205,13 @@ export class World {
 
   /** Advances simulated time by `ms`, unless a violation has occurred. */
   async advance(ms: number): Promise<void> {
-    if (this.#violation === undefined) await this.scheduler.run(this.scheduler.now + ms, () => undefined);
+    if (this.#violation !== undefined) return;
+    const restore = this.plan.format === 2 ? logInFormat2(Ledger.prototype, () => this.#upgrade.format === 2) : undefined;
+    try {
+      await this.scheduler.run(this.scheduler.now + ms, () => undefined);
+    } finally {
+      restore?.();
+    }
   }
 
   /** Waits until `condition` holds or a violation occurs. At the deadline, calls `otherwise` once. */

@@ -1,4 +1,4 @@
-// A new cluster that was never finalized: every node has cluster format 1, as if the first release had created it.
+// A cluster of the last release that was never finalized: every node has cluster format 1. This build would raise it.
 import assert from 'node:assert/strict';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -7,11 +7,14 @@ import type { DevCluster } from '../../cmd/testkit/dev-cluster.ts';
 import { type CleanupScope, type ClusterOptions, READY_MS, ready, startCluster } from './processes.ts';
 
 /** Removes both format markers from a stopped node, which must have no transaction. */
-export async function removeFormatMarkers(cluster: DevCluster, id: string): Promise<void> {
+async function removeFormatMarkers(cluster: DevCluster, id: string): Promise<void> {
   for (const name of ['manifest.json', 'key-index']) await rm(join(cluster.dataDirectory(id), name), { recursive: true });
 }
 
-export async function startFormat1Cluster(scope: CleanupScope, options: ClusterOptions = {}): Promise<DevCluster> {
+export async function startFormat1Cluster(
+  scope: CleanupScope,
+  options: ClusterOptions & Required<Pick<ClusterOptions, 'program'>>,
+): Promise<DevCluster> {
   const cluster = await startCluster(scope, options);
   await cluster.stop();
   for (const id of cluster.ids()) await removeFormatMarkers(cluster, id);

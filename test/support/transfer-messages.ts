@@ -15,6 +15,7 @@ import { isOrderedRow, KEY_ROW_BYTES, keyRecordAt } from '../../consensus/vocabu
 import { postedOf } from '../../consensus/vocabulary/posted.ts';
 import type { NamedKeyRecord } from '../../consensus/vocabulary/types.ts';
 import type { Envelope } from '../../rpc/protocol/envelope.ts';
+import { logInFormat2 } from './format-2-writer.ts';
 import { encodePacked, field15, type RequestFields } from './packed-request.ts';
 import { parseMessage } from './submit-request.ts';
 
@@ -326,8 +327,8 @@ export class MessageLeader {
   /** `seed` is that of the ledger's hash tables. */
   constructor(implementation: Implementation, seed: number) {
     this.#implementation = implementation;
-    const clusterFormat = () => this.#format;
-    this.ledger = implementation.createLedger({ limits: MESSAGE_LIMITS, namedKeysIndexedThrough: 0, seed, clusterFormat });
+    this.ledger = implementation.createLedger({ limits: MESSAGE_LIMITS, namedKeysIndexedThrough: 0, seed });
+    logInFormat2(this.ledger, () => this.#format === 2);
   }
 
   play(event: HistoryEvent): Played {

@@ -22,8 +22,7 @@ interface Read {
   readonly preferred?: NodeConnection | undefined;
 }
 
-const FORMAT_3_KINDS: readonly ReadKind[] = ['datedBalances', 'datedStatement', 'transaction', 'transactions', 'hold', 'past', 'grants'];
-const NOT_FINALIZED = 'are not enabled on this cluster: upgrade every node, then run `ledgerline upgrade finalize`';
+const NOT_FINALIZED = 'this read is not enabled on this cluster: upgrade every node, then run `ledgerline upgrade finalize`';
 const NO_DATA = 'a statement with data needs a node of version 0.9.0 or later';
 const NO_DATA_HINT = 'upgrade the nodes, or read the statement without data';
 const COMPACTED_HINT =
@@ -113,10 +112,7 @@ export class AccountNodes {
     }
     const attempts = this.#attempts;
     if (refusal === NO_STATEMENT_DATA) throw new LedgerlineError('VERSION_SKEW', NO_DATA, { attempts, hint: NO_DATA_HINT });
-    const features = FORMAT_3_KINDS.includes(this.#read.kind)
-      ? 'grants, hold reads, transaction reads, value dates and past reports'
-      : 'accounts';
-    if (code === 'NOT_FINALIZED') throw new LedgerlineError(code, `${features} ${NOT_FINALIZED}`, { attempts });
+    if (code === 'NOT_FINALIZED') throw new LedgerlineError(code, NOT_FINALIZED, { attempts });
     throw new LedgerlineError('COMPACTED', detail ?? `the log begins at offset ${offset}`, { offset, attempts, hint: COMPACTED_HINT });
   }
 }

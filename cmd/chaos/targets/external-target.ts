@@ -128,7 +128,7 @@ export function healthProblems(status: ClusterStatus): string[] {
     ...(joint === undefined ? [] : ['a membership change is in progress']),
     ...nodes.flatMap((node) => nodeProblem(node) ?? []),
   ]);
-  if (status.clusterFormat === 1) problems.push('an upgrade has not been finalized');
+  if (status.isUpgradePending) problems.push('an upgrade has not been finalized');
   return [...new Set(problems)];
 }
 

@@ -43,8 +43,7 @@ type Leg = { readonly from: string; readonly to: string; readonly amount: string
 export async function startBank(context: WorkloadContext): Promise<Workload> {
   const gateway = context.gateway && new GatewayClient(context.gateway);
   const http = gateway && new HttpBankApi(gateway, context);
-  const format = await context.reader.ledger.clusterFormat({ deadlineMs: SETUP_MS });
-  const bank = new Bank(context, http ?? sdkBankApi(context.recorder), format);
+  const bank = new Bank(context, http ?? sdkBankApi(context.recorder));
   await bank.open();
   const inFlightMax = IN_FLIGHT_MAX[gateway === undefined ? 'sdk' : 'http'];
   return {
@@ -73,19 +72,15 @@ class Bank {
   readonly #holds: { readonly hold: string; cents: number }[] = [];
   readonly #reversible: string[] = [];
   readonly #aged: string[] = [];
-  /** Whether the cluster format has tags, value dates, adjustments and forced postings. */
-  readonly #hasBookkeeping: boolean;
-  readonly #refunds: BankRefunds | undefined;
+  readonly #refunds: BankRefunds;
 
-  constructor(context: WorkloadContext, api: BankApi, clusterFormat: number) {
-    this.#hasBookkeeping = clusterFormat >= 3;
+  constructor(context: WorkloadContext, api: BankApi) {
     this.#context = context;
     this.#api = api;
     this.#writer = new Writer(context, api);
     this.#source = `${context.prefix}source`;
     this.#fees = `${context.prefix}fees`;
     this.#customers = Array.from({ length: context.accounts }, (_, at) => `${context.prefix}account-${at + 1}`);
-    if (clusterFormat < 5) return;
     this.#refunds = new BankRefunds({
       customers: this.#customers,
       fees: this.#fees,
@@ -129,8 +124,8 @@ class Bank {
     // The last leg is often declined, and must then undo the others.
     if (percent < 52) return this.#transfer([payment, fee, this.#payment(random, random.integer(1, 2 * OPENING_CENTS))], random);
     if (percent < 55) return this.#transferBatch(random);
-    if (percent < 60 && this.#hasBookkeeping) return this.#adjustHold(random);
-    if (percent < 78 && this.#refunds !== undefined) return this.#refunds.write(random);
+    if (percent < 60) return this.#adjustHold(random);
+    if (percent < 78) return this.#refunds.write(random);
     return this.#transfer([payment, fee], random);
   }
 
@@ -152,7 +147,6 @@ class Bank {
 
   /** Most requests stay plain, because the log stores plain transfers in another form. */
   #annotated<Request extends AccountRequest>(request: Request, random: Random): Request {
-    if (!this.#hasBookkeeping) return request;
     const { op, key } = request;
     const posts = op === 'transfer' || op === 'reverse';
     const canForce = posts && !(request.op === 'transfer' && request.legs.some((leg) => 'sources' in leg));

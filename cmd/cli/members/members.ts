@@ -2,7 +2,6 @@
 // change waits until all partitions have converged.
 
 import type { IntendedSet, MembersChange, MembersChanged, UpgradeFinalized } from '@ledgerline/client';
-import { FORMATS } from '#model/formats.js';
 import { CommandError, EXIT, type ExitCode, usageError } from '../../shared/exit.ts';
 import { type ClientFlags, DEFAULT_TIMEOUT, DEFAULT_WAIT, parseDuration } from '../common/client-settings.ts';
 import { type ClientContext, type Context, withClient } from '../common/context.ts';
@@ -198,18 +197,12 @@ export function runFinalize(args: ClientFlags, context: Context): Promise<ExitCo
   });
 }
 
-const TOOLS_NOTICE =
-  'upgrade these tools to 0.3.0 or later before you use them: the commands backup, restore, log and receipt, ' +
-  'and programs that create or verify receipt files; other clients keep working';
-
 function finalizedText({ format, changed, pending }: UpgradeFinalized): string {
   const result = changed
-    ? `upgrade finalized: the cluster has format ${format} and supports accounts; it can no longer be rolled back`
-    : `nothing to do: the cluster already has format ${format} and supports accounts`;
+    ? `upgrade finalized: the cluster has format ${format}; it can no longer be rolled back`
+    : `nothing to do: the cluster already has format ${format}`;
   const lines = [result];
   if (pending.length > 0)
     lines.push(`not confirmed by ${pending.join(', ')}: a member adopts the format when it reconnects with this version`);
-  if (format >= 3) lines.push(TOOLS_NOTICE);
-  if (format >= 4) lines.push(`the commands backup, restore and log need ${FORMATS[format].release} or later`);
   return lines.join('\n');
 }

@@ -58,12 +58,12 @@ async function compare(
   connections: MirrorConnections,
   { isFull }: { readonly isFull: boolean },
 ): Promise<Omit<Verdict, 'hint'>> {
-  const { ledger, schema, signal } = connections;
+  const { ledger, schema } = connections;
   const stored = await readMirror(db, schema);
   await checkHistory(stored, { ...connections, isFollowing: false });
   const checkpoints = allCheckpoints(stored?.checkpoints ?? [], ledger.partitions);
   const partitions = checkpoints.map(({ partition, offset }) => ({ partition, offset }));
-  const comparison = { ...connections, db, checkpoints, format: await ledger.clusterFormat({ signal }) };
+  const comparison = { ...connections, db, checkpoints };
   const logs = isFull ? checkpoints.map((checkpoint) => new LogComparison(comparison, checkpoint)) : [];
   const omitted = (): string[] => (isFull ? logs.flatMap((log) => log.omitted) : [NEEDS_FULL]);
   const differences: Difference[] = [];

@@ -1,6 +1,6 @@
 // Finds the differences between a snapshot of a mirror and the ledger as of its checkpoints. PostgreSQL computes the
 // sums, and both sides are streamed, so memory does not depend on the size of the ledger.
-import type { AccountBalance, ClusterFormat, Ledgerline } from '@ledgerline/client';
+import type { AccountBalance, Ledgerline } from '@ledgerline/client';
 import { byteStringOf, textOfBytes } from '@ledgerline/client/internal';
 import { decimalText } from '../../../rpc/formats/amounts.ts';
 import type { Checkpoint, Database } from './schema.ts';
@@ -20,7 +20,6 @@ export interface Comparison {
   readonly db: Database;
   readonly schema: string;
   readonly ledger: Ledgerline;
-  readonly format: ClusterFormat;
   readonly checkpoints: readonly Checkpoint[];
   readonly timeoutMs: number;
   readonly signal: AbortSignal;
@@ -77,18 +76,8 @@ async function* accountDifferences(comparison: Comparison): AsyncGenerator<Diffe
 }
 
 async function* ledgerAccounts(comparison: Comparison, { partition, offset }: Checkpoint): AsyncGenerator<AccountBalance> {
-  const { ledger, format, signal } = comparison;
-  const accounts = ledger.accounts({ partition });
-  // Cluster format 1 has no accounts, and format 2 has past balances only by id.
-  if (offset === 0 || format === 1) return;
-  if (format > 2) return yield* accounts.list({ asOf: offset, signal });
-  let ids: string[] = [];
-  do {
-    const page = accounts.list({ after: ids.at(-1), limit: FETCH_ROWS, signal });
-    ids = [];
-    for await (const { id } of page) ids.push(id);
-    yield* (await accounts.get(ids, { asOf: offset, signal })).filter((account) => account !== undefined);
-  } while (ids.length === FETCH_ROWS);
+  const { ledger, signal } = comparison;
+  if (offset > 0) yield* ledger.accounts({ partition }).list({ asOf: offset, signal });
 }
 
 function* mismatchesOf({ asset, balance }: AccountBalance, row: MirroredAccount | undefined): Generator<string> {

@@ -22,10 +22,8 @@ export interface ResetOptions extends HistoryOptions {
 
 /** The ledger may change meanwhile, so the caller must then copy the log up to its end. */
 export async function resetToPresent(partition: number, options: ResetOptions): Promise<void> {
-  const { db, schema, ledger, signal } = options;
+  const { db, schema } = options;
   const rowsOf = (table: string): string => `"${schema}".${table} WHERE partition = ${partition}`;
-  // Cluster format 1 has no accounts.
-  if ((await ledger.clusterFormat({ signal })) === 1) return deleteRows(options, { table: 'accounts', where: `partition = ${partition}` });
   for await (const ids of pagesOfIds(db, `SELECT id FROM ${rowsOf('accounts')}`, ACCOUNT_READ_IDS_MAX))
     await resetAccounts(partition, ids, options);
   // Both accounts of a hold list it, and one side usually has far fewer accounts.

@@ -14,7 +14,6 @@ import { CheckpointMoved } from './write-batch.ts';
 
 /** Its value is a JSON list with an offset for each partition. */
 const RECORD = 'refunds-mirrored';
-const REFUNDS_FORMAT = 5;
 /** The rows that one write updates. */
 const ROWS_MAX = 1_000;
 export const BACKFILLED_COLUMNS = ['decline_reason', ...Object.keys(REFUND_COLUMNS)];
@@ -101,15 +100,9 @@ export class RefundBackfill implements Disposable {
   }
 
   async #read(): Promise<void> {
-    const { ledger, log, signal } = this.#options;
-    const unread = this.#unread();
-    // The format is read after the checkpoints, so a lower one proves that no refund precedes them.
-    const mayHaveRefunds = unread.size > 0 && (await ledger.clusterFormat({ signal })) >= REFUNDS_FORMAT;
-    for (const [partition, { from, to }] of unread) {
-      if (mayHaveRefunds) {
-        log?.info({ event: 'mirror-backfill', partition, from, to }, 'reading these offsets again, to fill the refund columns');
-        for (let next = from; next <= to; ) next = await this.#readRange({ partition, from: next, to });
-      }
+    for (const [partition, { from, to }] of this.#unread()) {
+      this.#options.log?.info({ event: 'mirror-backfill', partition, from, to }, 'reading these offsets again, to fill the refund columns');
+      for (let next = from; next <= to; ) next = await this.#readRange({ partition, from: next, to });
       this.#offsets[partition - 1] = to;
     }
   }

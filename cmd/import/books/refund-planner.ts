@@ -10,8 +10,6 @@ import type { ReversedRows } from './reversed-rows.ts';
 import type { RowFile } from './row-file.ts';
 import type { FileTransfer, RefundLinks } from './transfer-rows.ts';
 
-/** The first cluster format with partial refunds and reinstatements. */
-const REFUNDS_FORMAT = 5;
 const UNREADABLE = 'its original cannot be found or read';
 const MISMATCH = 'it does not match the legs of its original';
 
@@ -37,7 +35,6 @@ export class RefundPlanner {
   readonly #reversed: ReversedRows;
   readonly #client: ImportClient;
   readonly #read: ReadOriginal;
-  #format: number | undefined;
 
   constructor(file: RowFile, reversed: ReversedRows, client: ImportClient, read: ReadOriginal) {
     this.#file = file;
@@ -58,7 +55,7 @@ export class RefundPlanner {
       const text = `it is not sent, because its original '${absent}' cannot be found or read. Import that first, or remove the row's link to post a plain transfer`;
       return { requests: [], withheld: { reason: 'UNKNOWN_TRANSFER', text } };
     }
-    const plan = (row.links && planExported(row, row.links, originals)) ?? (await this.#planNamed(row, [...originals.values()]));
+    const plan = (row.links && planExported(row, row.links, originals)) ?? this.#planNamed(row, [...originals.values()]);
     const [operations] = plan.requests;
     const reason = operations === undefined ? 'UNKNOWN_TRANSFER' : excessOf(operations, row);
     if (reason === undefined || !(await isUnused(row.key, this.#file, this.#client))) return plan;
@@ -78,7 +75,7 @@ export class RefundPlanner {
   }
 
   /** For a row that does not state which legs it refunds. */
-  async #planNamed(row: FileTransfer, found: readonly Original[]): Promise<RefundPlan> {
+  #planNamed(row: FileTransfer, found: readonly Original[]): RefundPlan {
     const [original] = found;
     if (original === undefined || found.length !== row.originalIds?.length) return this.#planUnread(row);
     // A transfer would refund an unpaid original, whereas the reversal is declined.
@@ -89,15 +86,11 @@ export class RefundPlanner {
     const originals = [...new Map(found.map((one) => [one.key, one])).values()];
     const matched = matchRefund(row.legs, originals);
     if (matched === undefined) return { requests: whole, unlinked: isWhole ? undefined : MISMATCH };
-    if (await this.#hasRefunds()) return { requests: [matched, ...whole], isRepeatable: !hasParallelLegs(originals) };
-    return {
-      requests: whole,
-      unlinked: isWhole ? undefined : `it needs cluster format ${REFUNDS_FORMAT}: run \`ledgerline upgrade finalize\` first`,
-    };
+    return { requests: [matched, ...whole], isRepeatable: !hasParallelLegs(originals) };
   }
 
   /** A used id may belong to a refund whose original has been compacted since. A wrong guess cannot move money. */
-  async #planUnread(row: FileTransfer): Promise<RefundPlan> {
+  #planUnread(row: FileTransfer): RefundPlan {
     const originals = this.originalKeys(row).map(
       ([, key]): Original => ({
         key,
@@ -109,12 +102,7 @@ export class RefundPlanner {
     );
     const whole = originals.map((original) => ({ original }));
     const reinstated = originals.map((original) => ({ original, reinstate: true as const }));
-    return { requests: (await this.#hasRefunds()) ? [whole, matchRefund(row.legs, originals) ?? [], reinstated] : [whole] };
-  }
-
-  async #hasRefunds(): Promise<boolean> {
-    this.#format ??= await this.#client.ledger.clusterFormat({ signal: this.#client.signal });
-    return this.#format >= REFUNDS_FORMAT;
+    return { requests: [whole, matchRefund(row.legs, originals) ?? [], reinstated] };
   }
 }
 

@@ -44,7 +44,6 @@ import { checkQuery } from './scoped-reads.ts';
 
 type Kind = (AccountQuery | AccountScanQuery)['kind'];
 
-const FORMAT_3_KINDS: readonly Kind[] = ['datedBalances', 'datedStatement', 'transaction', 'transactions', 'hold', 'past', 'grants'];
 /** What needs the history, in the detail of COMPACTED. */
 const SUBJECTS: Partial<Record<Kind, string>> = {
   balances: '`asOf`',
@@ -56,7 +55,6 @@ const SUBJECTS: Partial<Record<Kind, string>> = {
 };
 
 const SHUTTING_DOWN: Refusal = { kind: 'refused', code: 'SHUTTING_DOWN', outcome: 'none' };
-const NOT_FINALIZED: Refusal = { kind: 'refused', code: 'NOT_FINALIZED', outcome: 'none' };
 const OVERLOADED: Refusal = { kind: 'refused', code: 'OVERLOADED', outcome: 'none' };
 const RESTORING: Refusal = { ...OVERLOADED, detail: 'the node is restoring a snapshot' };
 const GRANT_CHANGED: Refusal = { ...OVERLOADED, detail: "the caller's grant changed during the read" };
@@ -117,7 +115,7 @@ export class AccountReads {
 
   /** See `PartitionService.readAccounts`. */
   async read(query: AccountQuery, { timeoutMs, schedule, scope, isCancelled }: AccountReadOptions): Promise<AccountAnswer | Refusal> {
-    const grant = (await this.#catchUp(query.kind, timeoutMs)) ?? this.#authorize(query, scope);
+    const grant = (await this.#catchUp(timeoutMs)) ?? this.#authorize(query, scope);
     if (grant !== undefined && !(grant instanceof Grant)) return grant;
     if (query.kind === 'keyAccess') return NO_TRANSACTIONS;
     if (query.kind === 'grants') return this.#unavailability() ?? { kind: 'grants', grants: this.#replica.ledger.accounts.sortedGrants() };
@@ -140,7 +138,7 @@ export class AccountReads {
 
   /** See `PartitionService.scanAccounts`. */
   async scan(query: AccountScanQuery, timeoutMs: number, scope?: string): Promise<AccountScan | Refusal> {
-    const grant = (await this.#catchUp(query.kind, timeoutMs)) ?? this.#authorize(query, scope);
+    const grant = (await this.#catchUp(timeoutMs)) ?? this.#authorize(query, scope);
     if (grant !== undefined && !(grant instanceof Grant)) return grant;
     const { ledger } = this.#replica;
     const book = ledger.accounts;
@@ -276,10 +274,8 @@ export class AccountReads {
     this.#kept.delete(sums);
   }
 
-  async #catchUp(kind: Kind, timeoutMs: number): Promise<Refusal | undefined> {
-    const refusal = await this.#applyCommitted(timeoutMs);
-    if (refusal !== undefined) return refusal;
-    return this.#context.clusterFormat() < (FORMAT_3_KINDS.includes(kind) ? 3 : 2) ? NOT_FINALIZED : this.#unavailability();
+  async #catchUp(timeoutMs: number): Promise<Refusal | undefined> {
+    return (await this.#applyCommitted(timeoutMs)) ?? this.#unavailability();
   }
 
   /** Waits until everything that was acknowledged before the call is applied here. */

@@ -39,11 +39,6 @@ export interface NodeContext {
   readonly genesis: Genesis;
   /** The highest cluster format that this node may write. It never decreases. */
   readonly clusterFormat: () => ClusterFormat;
-  /**
-   * Called when the node has applied data of a higher cluster format than its own, because `backup save` or `restore`
-   * of an earlier version did not recognize that data. May be called often.
-   */
-  readonly onUnmarkedData?: ((needed: ClusterFormat) => void) | undefined;
   readonly keyIndex: KeyIndex;
   /** If it is absent, scrubs start over after a restart. */
   readonly scrubPosition?: ((partition: number, subject: 'log' | 'snapshot') => ScrubPosition) | undefined;

@@ -24,7 +24,7 @@ type IsWanted = (info: SnapshotInfo) => Promise<boolean>;
 
 type Context = Pick<
   PartitionContext,
-  'partition' | 'storage' | 'snapshots' | 'peerRequests' | 'closableTimers' | 'space' | 'clusterFormat' | 'keyIndex' | 'fitness'
+  'partition' | 'storage' | 'snapshots' | 'peerRequests' | 'closableTimers' | 'space' | 'keyIndex' | 'fitness'
 >;
 
 export class SnapshotSearch {
@@ -98,7 +98,7 @@ export class SnapshotSearch {
 
   /** `ifRefused` is the result if only thin snapshots are suitable, and no peer can complete one now. */
   async #search(isWanted: IsWanted, ifRefused: 'unavailable' | 'later'): Promise<SearchResult> {
-    const { partition, snapshots, peerRequests, clusterFormat } = this.#context;
+    const { partition, snapshots, peerRequests } = this.#context;
     let result: 'unavailable' | 'later' = 'unavailable';
     for await (const copy of this.#copies(isWanted, this.#sources.listSnapshots())) {
       if (copy !== 'unknown') {
@@ -108,7 +108,6 @@ export class SnapshotSearch {
       }
       result = 'later';
     }
-    if (clusterFormat() === 1) return result;
     for await (const copy of this.#copies(isWanted, this.#sources.listSnapshots('thin'))) {
       if (copy === 'unknown') result = 'later';
       else if (!this.#sources.isCorrupt(copy.peer, { index: copy.info.index })) {

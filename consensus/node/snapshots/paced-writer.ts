@@ -5,7 +5,7 @@ import { KeysUnavailableError, NoSpaceError } from '../../ports/errors.ts';
 import { namedKeyRecords } from '../../ports/snapshot-records.ts';
 import { type SnapshotSection, type SnapshotWriter, storeOf } from '../../ports/snapshot-store.ts';
 import { AssertionError, assert } from '../../vocabulary/assert.ts';
-import { SNAPSHOT_BYTES_PER_SECOND, SNAPSHOT_PAIRS_BYTES_PER_SECOND } from '../../vocabulary/limits.ts';
+import { SNAPSHOT_BYTES_PER_SECOND } from '../../vocabulary/limits.ts';
 import { messageOf } from '../../vocabulary/message-of.ts';
 import type { SnapshotHeader, SnapshotInfo } from '../../vocabulary/types.ts';
 import { ClosedError } from '../background/closable-timers.ts';
@@ -17,7 +17,7 @@ const CATCH_UP_MS = 100;
 /** A non-fatal failure to write a snapshot. `cause` has the reason. */
 export class SnapshotWriteError extends Error {}
 
-export type WriterContext = Pick<PartitionContext, 'partition' | 'snapshots' | 'keyIndex' | 'clusterFormat' | 'timers' | 'closableTimers'>;
+export type WriterContext = Pick<PartitionContext, 'partition' | 'snapshots' | 'keyIndex' | 'timers' | 'closableTimers'>;
 
 interface WriterOptions {
   readonly header: SnapshotHeader;
@@ -61,15 +61,13 @@ export class PacedWriter {
 
   /** Appends the named keys up to the offset of the snapshot, from the key index. */
   async addNamedKeys(): Promise<void> {
-    const { keyIndex, partition, clusterFormat } = this.#context;
+    const { keyIndex, partition } = this.#context;
     const throughOffset = this.#header.nextOffset - 1;
-    // In cluster format 1 the keys come from LevelDB, which costs more CPU per byte.
-    const rate = clusterFormat() === 1 ? SNAPSHOT_PAIRS_BYTES_PER_SECOND : SNAPSHOT_BYTES_PER_SECOND;
     const keys = await keyIndex.all(partition);
     try {
       this.#check();
       assert(keys.appliedOffset >= throughOffset, 'the key index holds all keys of a snapshot');
-      for await (const record of namedKeyRecords(keys, { throughOffset })) await this.add('named-keys', record, rate);
+      for await (const record of namedKeyRecords(keys, { throughOffset })) await this.add('named-keys', record, SNAPSHOT_BYTES_PER_SECOND);
     } finally {
       await keys.close();
     }

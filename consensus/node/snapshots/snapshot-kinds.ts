@@ -7,15 +7,14 @@ import { SNAPSHOT_KEYS_SHARE_MAX } from '../../vocabulary/limits.ts';
 import type { SnapshotInfo } from '../../vocabulary/types.ts';
 import type { PartitionContext } from '../background/context.ts';
 
-export type KindContext = Pick<PartitionContext, 'clusterFormat' | 'snapshots' | 'storageOptions'>;
+export type KindContext = Pick<PartitionContext, 'snapshots' | 'storageOptions'>;
 export type CompletionContext = Pick<PartitionContext, 'storage' | 'snapshots' | 'storageOptions' | 'archive' | 'replica'>;
 
 /**
  * Whether there are too many named keys to copy at every snapshot-point. Once true, it stays true, because keys are
  * never deleted.
  */
-export function takesThinSnapshots({ clusterFormat, snapshots, storageOptions }: KindContext): boolean {
-  if (clusterFormat() === 1) return false;
+export function takesThinSnapshots({ snapshots, storageOptions }: KindContext): boolean {
   const keyBytes = (snapshots.list()[0]?.namedKeys ?? 0) * KEY_ROW_BYTES;
   return snapshots.thin.list().length > 0 || keyBytes > SNAPSHOT_KEYS_SHARE_MAX * storageOptions.snapshotIntervalBytes;
 }

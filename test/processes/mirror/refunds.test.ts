@@ -65,7 +65,7 @@ describe('refunds in a mirror', { skip: needs('PostgreSQL') }, () => {
     assert.deepEqual([await payments(), await runOnce(context, db, ledger)], [earlier, []]);
   });
 
-  test('an upgrade before finalization waits for a running query, and reads nothing again', async (context) => {
+  test('an upgrade waits for a running query, and reads the earlier log only once', async (context) => {
     const { cluster, ledger } = await startFixtureNode(context, copying('test/fixtures/release-e106efe'));
     const db = await MirrorDatabase.create(postgres);
     await db.psql(['--file', 'test/fixtures/release-e106efe/mirror.sql']);
@@ -78,8 +78,7 @@ describe('refunds in a mirror', { skip: needs('PostgreSQL') }, () => {
     } finally {
       report.release(true);
     }
-    assert.deepEqual(await runOnce(context, db, ledger), []);
-    await ledger.finalizeUpgrade();
+    await runOnce(context, db, ledger);
     await commitRefunds(ledger, { seed: 1, steps: 10 });
     assert.deepEqual(await runOnce(context, db, ledger), []);
     await db.succeeds(cluster, 'verify --full');

@@ -15,7 +15,6 @@ import { collect } from '../../support/account-journal.ts';
 import { AccountModel } from '../../support/account-model.ts';
 import { AccountRequests } from '../../support/account-requests.ts';
 import { liftDrill } from '../../support/drill.ts';
-import { startFormat1Cluster } from '../../support/format-1-cluster.ts';
 import { MirrorDatabase, openAccounts, pay } from '../../support/mirror.ts';
 import { TestPostgres } from '../../support/postgres.ts';
 import { needs } from '../../support/prerequisites.ts';
@@ -382,37 +381,16 @@ describe('the rows of a mirror', { skip: needs('PostgreSQL') }, () => {
     assert.deepEqual(await db.rows('SELECT count(*) FROM ledger.postings'), [['52000']]);
   });
 
-  test('of cluster format 1 are verified before and after it is finalized', async (context) => {
-    const cluster = await startFormat1Cluster(context, { nodes: 1 });
-    await using ledger = await connectTo(cluster);
-    assert.equal(await ledger.clusterFormat(), 1);
-    await ledger.submit({ type: 'early', key: 'early', data: '[1]' });
-    await ledger.resolve('void');
-    const db = await mirrorOf(cluster);
-    await ledger.finalizeUpgrade();
-    await openAccounts(ledger);
-    await mirrorOf(cluster, db);
-    assert.deepEqual(await db.rows('SELECT type, status, data_json FROM ledger.transactions ORDER BY log_offset'), [
-      ['early', 'committed', [1]],
-      ['ledgerline.void', 'void', null],
-      ['ledgerline.account.open', 'committed', null],
-    ]);
-  });
-
   test('of cluster format 2 have no account settings until an update in a later format', async (context) => {
     const cluster = await restoreFixture(context, 'cluster-format-2');
     await using ledger = await connectTo(cluster);
-    await ledger.accounts().open({ id: 'unused', asset: 'JPY' });
-    await ledger.accounts().update({ key: 'unrecorded', id: 'shop', status: 'frozen' });
     const db = await mirrorOf(cluster);
-    await ledger.finalizeUpgrade();
     await ledger.accounts().update({ key: 'recorded', id: 'alice', max: 5000n });
     await mirrorOf(cluster, db);
     assert.deepEqual(await db.rows('SELECT id, asset, balance, min, max, status, metadata FROM ledger.accounts ORDER BY id'), [
       ['alice', 'EUR/2', '963', '0', '5000', 'open', { name: 'Alice' }],
       ['bank', 'EUR/2', '-1000', null, null, null, null],
       ['shop', 'EUR/2', '37', null, null, null, null],
-      ['unused', 'JPY', '0', null, null, null, null],
     ]);
     assert.deepEqual(await db.rows('SELECT id, state, units FROM ledger.holds ORDER BY id'), [
       ['ended-hold', 'captured', '0'],

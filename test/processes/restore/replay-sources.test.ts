@@ -100,7 +100,7 @@ async function writesOf(ledger: Ledgerline): Promise<unknown[]> {
   return writes;
 }
 
-test('the log of a release without accounts is replayed in cluster format 1', LONG, async (context) => {
+test('the log of a release without accounts is replayed', LONG, async (context) => {
   const source = await salvageKilledFixture(context, '3da0ee5');
   const { cluster } = await restorePaused(context, source, { to: ['1'] });
   assert.equal((await reconcile(cluster, source, '--apply', '--yes', '--exclude', 'none')).code, 0);
@@ -108,7 +108,7 @@ test('the log of a release without accounts is replayed in cluster format 1', LO
   const decision = { key: 'charge.v1:decision', type: 'charge.v1' };
   const { value, receipt } = await ledger.transact(decision, (again) => again.log('again') && 'again');
   const state = String(Buffer.from((await ledger.state().get('a')).value ?? ''));
-  assert.deepEqual([await ledger.clusterFormat(), value, receipt?.duplicate, state], [1, 'paid', true, '1']);
+  assert.deepEqual([await ledger.clusterFormat(), value, receipt?.duplicate, state], [5, 'paid', true, '1']);
 });
 
 for (const format of [2, 3, 4]) {

@@ -8,7 +8,7 @@ import { freePorts } from '../../../cmd/testkit/dev-cluster.ts';
 import { metricsAddress } from '../../support/alerts.ts';
 import { linesSinceStart } from '../../support/file-damage.ts';
 import { copying, startFixtureNode } from '../../support/fixture-node.ts';
-import { commandInProcess, READY_MS, ready, until } from '../../support/processes.ts';
+import { READY_MS, ready, until } from '../../support/processes.ts';
 
 test('named keys survive the migration, a kill, and the rebuilding of a damaged index', async (context) => {
   // Version 0.1.0 has stored the first 200 keys.
@@ -30,12 +30,6 @@ test('named keys survive the migration, a kill, and the rebuilding of a damaged 
   };
 
   assert.equal(await ledger.committedOffset(), 200);
-  await submit(250);
-  // No key is stored where the release would miss it. The release ignores the binding and its temporary file.
-  const files = (await readdir(join(index, 'runs'))).filter((name) => name !== '0001.binding.tmp');
-  assert.deepEqual(files, ['0001.binding']);
-
-  assert.equal((await commandInProcess(['upgrade', 'finalize'], { url: cluster.url })).code, 0);
   await submit(300);
   await logged(/keys-migrated/);
   const metrics = await (await fetch(`http://${await metricsAddress(cluster, 'n1')}/metrics`)).text();

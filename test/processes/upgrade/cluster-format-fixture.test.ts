@@ -16,32 +16,31 @@ import { copying, type FixtureNode, restoring, startFixtureNode } from '../../su
 import { checkFormat3History } from '../../support/format-3-history.ts';
 import { checkFormat4History, FORMAT_4_GRANTS } from '../../support/format-4-history.ts';
 import { checkFormat5History, checkRefundsInParts, FORMAT_5_GRANT } from '../../support/format-5-history.ts';
-import { temporaryDirectory, until } from '../../support/processes.ts';
+import { temporaryDirectory } from '../../support/processes.ts';
 import { decodeSubmitRequest } from '../../support/submit-request.ts';
 
 interface Fixture {
   readonly path: string;
-  readonly format: number;
   readonly check: (ledger: Ledgerline, url: string) => Promise<void>;
 }
 
 const FORMATS: readonly Fixture[] = [
-  { path: 'test/fixtures/cluster-format-2', format: 2, check: checkFormat2History },
-  { path: 'test/fixtures/cluster-format-3', format: 3, check: (ledger) => checkFormat3History(ledger) },
-  { path: 'test/fixtures/cluster-format-4', format: 4, check: checkFormat4History },
-  { path: 'test/fixtures/cluster-format-5', format: 5, check: checkFormat5History },
+  { path: 'test/fixtures/cluster-format-2', check: checkFormat2History },
+  { path: 'test/fixtures/cluster-format-3', check: (ledger) => checkFormat3History(ledger) },
+  { path: 'test/fixtures/cluster-format-4', check: checkFormat4History },
+  { path: 'test/fixtures/cluster-format-5', check: checkFormat5History },
 ];
 const RELEASES: Readonly<Record<string, Fixture>> = {
-  '0.3.0': { path: 'test/fixtures/release-f47f8a6', format: 3, check: (ledger) => checkFormat3History(ledger) },
-  '0.4.0': { path: 'test/fixtures/release-2f08052', format: 4, check: checkBothHistories },
-  '0.5.0': { path: 'test/fixtures/release-e106efe', format: 4, check: checkBothHistories },
-  '0.6.0': { path: 'test/fixtures/release-6f3c8a0', format: 5, check: checkAllHistories },
-  '0.7.0': { path: 'test/fixtures/release-6b5cdc4', format: 5, check: checkAllHistories },
-  '0.8.0': { path: 'test/fixtures/release-f702801', format: 5, check: checkAllHistories },
+  '0.3.0': { path: 'test/fixtures/release-f47f8a6', check: (ledger) => checkFormat3History(ledger) },
+  '0.4.0': { path: 'test/fixtures/release-2f08052', check: checkBothHistories },
+  '0.5.0': { path: 'test/fixtures/release-e106efe', check: checkBothHistories },
+  '0.6.0': { path: 'test/fixtures/release-6f3c8a0', check: checkAllHistories },
+  '0.7.0': { path: 'test/fixtures/release-6b5cdc4', check: checkAllHistories },
+  '0.8.0': { path: 'test/fixtures/release-f702801', check: checkAllHistories },
 };
 
-async function checkNode({ format, check }: Fixture, { cluster, ledger }: FixtureNode): Promise<void> {
-  assert.equal(await ledger.clusterFormat(), format);
+async function checkNode({ check }: Fixture, { cluster, ledger }: FixtureNode): Promise<void> {
+  assert.equal(await ledger.clusterFormat(), 5);
   await check(ledger, cluster.url);
 }
 
@@ -95,7 +94,7 @@ for (const copy of ['3da0ee5/backup', '568f56a/backup', 'f47f8a6/backup', 'e106e
       context,
       restoring(copy.endsWith('archive') ? pathToFileURL(directory).href : directory),
     );
-    await until('the node has format 5', async () => (await ledger.clusterFormat()) === 5);
+    assert.equal(await ledger.clusterFormat(), 5);
     await checkAllHistories(ledger, cluster.url);
   });
 }
@@ -110,11 +109,9 @@ const PAYMENTS = [
 ];
 
 for (const { path, of, amounts, reversal } of PAYMENTS) {
-  test(`after finalization, a payment of ${path} is refunded in parts and reinstated`, async (context) => {
+  test(`a payment of ${path} is refunded in parts and reinstated`, async (context) => {
     const { ledger } = await startFixtureNode(context, copying(path));
     const accounts = ledger.accounts();
-    await assert.rejects(accounts.reverse({ key: 'part', of, amount: 2n }), { code: 'NOT_FINALIZED' });
-    await ledger.finalizeUpgrade();
     if (reversal !== undefined) await accounts.reverse({ key: 'undone', of: reversal, reinstate: true });
     await checkRefundsInParts(accounts, of, amounts);
   });

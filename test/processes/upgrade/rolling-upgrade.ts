@@ -1,6 +1,6 @@
-// A rolling upgrade and rollback from the last release, under load from both clients and kill -9. No acknowledged
-// transaction is lost or duplicated, and all nodes agree on order, state, snapshots and digests. The cluster is then
-// upgraded again and finalized. `make upgrade-test` runs more rounds, and also replaces nodes.
+// A rolling upgrade and rollback from the last release, under load from both SDKs, a gateway of that release and
+// kill -9. No acknowledged transaction is lost or duplicated, and all nodes agree on order, state, snapshots and
+// digests. The cluster is then upgraded again. `make upgrade-test` runs more rounds, and also replaces nodes.
 
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
@@ -13,6 +13,7 @@ import { VERSION } from '../../../rpc/version.ts';
 import { Alerts } from '../../support/alerts.ts';
 import { linesLogged } from '../../support/file-damage.ts';
 import { startFormat1Cluster } from '../../support/format-1-cluster.ts';
+import { startGateway } from '../../support/gateway.ts';
 import { checkHealthy, checkKeptLogs, checkNamedKeys, checkSnapshots, checkStates, Load, type LoadOptions } from '../../support/load.ts';
 import { OperatorShell } from '../../support/operator-shell.ts';
 import { Page } from '../../support/page.ts';
@@ -156,18 +157,15 @@ const ACCOUNTS_PARTITION = 3;
 
 /** After a rollback, upgrades again and finalizes. The release has the newest format, so a node can return to it. */
 async function upgradeForGood(world: World, ledger: Ledgerline): Promise<void> {
-  const { cluster, programs, released, variant, finalize } = world;
+  const { cluster, programs, released, finalize } = world;
   const accounts = ledger.accounts({ partition: ACCOUNTS_PARTITION });
   const grant = () => accounts.grant(GRANT, { deadlineMs: READY_MS });
-  const isFinalized = variant.format === NEWEST_FORMAT;
-  assert.equal(await ledger.clusterFormat(), variant.format);
-  const early = isFinalized ? await grant() : undefined;
-  await changeAll(world, ledger, MAIN);
-  assert.equal((await ledger.status()).isUpgradePending, isFinalized ? undefined : true);
-  if (!isFinalized) await assert.rejects(grant(), { code: 'NOT_FINALIZED', hint: /ledgerline upgrade finalize/ });
-  await finalize();
+  // The first upgraded node has raised the format of the others.
   assert.equal(await ledger.clusterFormat(), NEWEST_FORMAT);
-  const { offset } = early ?? (await grant());
+  const { offset } = await grant();
+  await changeAll(world, ledger, MAIN);
+  assert.equal((await ledger.status()).isUpgradePending, undefined);
+  await finalize();
   const [first = ''] = cluster.ids();
   for (const program of [released.main, MAIN]) {
     programs.set(first, program);
@@ -179,6 +177,39 @@ async function upgradeForGood(world: World, ledger: Ledgerline): Promise<void> {
   }
 }
 
+/** Submits through a gateway of the release until the returned function is called, which checks every key. */
+async function startHttpLoad({ context, cluster, released }: World): Promise<() => Promise<void>> {
+  const { http } = await startGateway(context, cluster, { program: released.main, args: ['--timeout', '60s'] });
+  const submit = async (number: number): Promise<{ offset: number; duplicate: boolean }> => {
+    const response = await fetch(`${http}/v1/transactions?partition=${ACCOUNTS_PARTITION}`, {
+      method: 'POST',
+      headers: { 'content-type': 'application/json', 'idempotency-key': `http-${number}` },
+      body: JSON.stringify({ type: 'note', data: 'x' }),
+    });
+    const body = await response.text();
+    assert.ok(response.ok, body);
+    return JSON.parse(body);
+  };
+  const offsets: number[] = [];
+  let isStopped = false;
+  const running = (async () => {
+    for (; !isStopped; await sleep(500)) offsets.push((await submit(offsets.length)).offset);
+  })();
+  // The returned function reports a failure.
+  running.catch(() => undefined);
+  context.after(() => {
+    isStopped = true;
+  });
+  return async () => {
+    isStopped = true;
+    await running;
+    for (const [number, offset] of offsets.entries()) {
+      const retry = await submit(number);
+      assert.deepEqual([retry.duplicate, retry.offset], [true, offset]);
+    }
+  };
+}
+
 async function play(world: World): Promise<void> {
   const { variant, cluster, released, exits, random, say } = world;
   await using ledger = await Ledgerline.connect(cluster.url, { deadlineMs: READY_MS });
@@ -188,6 +219,7 @@ async function play(world: World): Promise<void> {
   // Each client reads what the other one writes.
   const readers = [new Reader(old, 1), new Reader(ledger, 2)];
   const operator = new Operator({ cluster, exits, killer: undefined, random, say });
+  const finishHttpLoad = await startHttpLoad(world);
   const end = performance.now() + SECONDS * 1_000;
   do {
     for (const to of [MAIN, released.main]) {
@@ -201,6 +233,7 @@ async function play(world: World): Promise<void> {
   await upgradeForGood(world, ledger);
   for (const load of loads) await load.more(10);
   for (const load of loads) await load.stop();
+  await finishHttpLoad();
 
   await ready(cluster, { everyNode: true });
   await checkHealthy(cluster, ledger);

@@ -9,7 +9,7 @@ import { Ledgerline } from '@ledgerline/client';
 import { listOf } from '../../support/account-history.ts';
 import { killedFixtureOf, loadKilledFixture } from '../../support/fixture-requests.ts';
 import { startGateway } from '../../support/gateway.ts';
-import { commandInProcess, leaderOf, makeLeader, READY_MS, ready, temporaryDirectory, until } from '../../support/processes.ts';
+import { commandInProcess, leaderOf, makeLeader, READY_MS, ready, temporaryDirectory } from '../../support/processes.ts';
 import { ALL_RELEASES } from '../../support/released.ts';
 import { drainConsumer, type StoredSpaces, storeOf, updateView } from '../../support/stored-readers.ts';
 import { booksOf, type KilledFixture, type Result, readFixtureJson, type Senders, send, TYPES } from '../../support/stored-requests.ts';
@@ -27,11 +27,7 @@ function isSafeRefusal({ call }: Stored, { code, outcome }: Result): boolean {
 }
 
 /** Fails with all the retries that got a wrong result, or changed the log. */
-async function resendAll(
-  senders: Senders,
-  { requests, books }: KilledFixture,
-  { isFinalized }: { readonly isFinalized: boolean },
-): Promise<void> {
+async function resendAll(senders: Senders, { requests, books }: KilledFixture): Promise<void> {
   const faults: string[] = [];
   let end = books.offset;
   const resend = async (stored: Stored, changes: object, isRight: (result: Result) => boolean): Promise<void> => {
@@ -40,16 +36,13 @@ async function resendAll(
     const result = await send(senders, { ...stored, input });
     const added = (await senders.ledger.committedOffset()) - end;
     end += added;
-    // The importer reads the original of a refund, which a cluster of format 2 cannot do.
-    const isDeferred = !isFinalized && stored.call === 'import' && result.message?.includes('NOT_FINALIZED') === true;
-    if (added > 0 || !(isRight(result) || isDeferred))
-      faults.push(inspect({ call: stored.call, input, first: stored.first, result, added }));
+    if (added > 0 || !isRight(result)) faults.push(inspect({ call: stored.call, input, first: stored.first, result, added }));
   };
   for (const stored of requests) {
     const { first, retries = [], conflicts = [], isRefusable = false } = stored;
     await resend(stored, {}, (result) => isDuplicate(first, result) || (isRefusable && isSafeRefusal(stored, result)));
     for (const changes of retries) await resend(stored, changes, (result) => isDuplicate(first, result));
-    for (const changes of isFinalized ? conflicts : []) await resend(stored, changes, ({ code }) => code === 'KEY_REUSED');
+    for (const changes of conflicts) await resend(stored, changes, ({ code }) => code === 'KEY_REUSED');
   }
   assert.ok(faults.length === 0, faults.join('\n'));
 }
@@ -67,7 +60,7 @@ async function checkReaders(ledger: Ledgerline, spaces: StoredSpaces, to: number
 }
 
 for (const commit of ALL_RELEASES) {
-  test(`no request that ${commit} stored pays again, before or after the upgrade is finalized`, async (context) => {
+  test(`no request that ${commit} stored pays again, on any leader`, async (context) => {
     const { cluster, ...fixture } = await loadKilledFixture(context, commit);
     for (const id of cluster.ids()) cluster.startNode(id);
     await ready(cluster, { everyNode: true });
@@ -82,15 +75,14 @@ for (const commit of ALL_RELEASES) {
       command: (args) => commandInProcess([...args, '--timeout', '60s'], { url: cluster.url }),
       scratch: await temporaryDirectory(context),
     };
-    await resendAll(senders, fixture, { isFinalized: false });
+    await resendAll(senders, fixture);
 
-    await until('the upgrade is finalized', async () => (await senders.command(['upgrade', 'finalize'])).code === 0);
-    assert.ok((await ledger.clusterFormat()) >= 5);
+    assert.equal(await ledger.clusterFormat(), 5);
     // Only the leader's key index detects a retry.
     const leader = await leaderOf(cluster);
     const follower = cluster.ids().find((id) => id !== leader);
     if (follower !== undefined) await makeLeader(cluster, follower);
-    await resendAll(senders, fixture, { isFinalized: true });
+    await resendAll(senders, fixture);
 
     assert.deepEqual(await booksOf(ledger), fixture.books);
     const accounts = await listOf(ledger.accounts().list());

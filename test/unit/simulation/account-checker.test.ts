@@ -27,7 +27,7 @@ function withPayment() {
   const violations: string[] = [];
   const report = (_: string, message: string) => void violations.push(message);
   const checker = new AccountChecker({ report, coverage: new Coverage(), clock: () => NOW, format: () => 5 });
-  const ledger = new Ledger({ limits: DEFAULT_CLUSTER_LIMITS, namedKeysIndexedThrough: 0, clusterFormat: () => 5 });
+  const ledger = new Ledger({ limits: DEFAULT_CLUSTER_LIMITS, namedKeysIndexedThrough: 0 });
   const lookup = new AccountLookup();
 
   /** The ledger runs `operations`, and the checker expects `requested`. Returns the reason for a decline. */

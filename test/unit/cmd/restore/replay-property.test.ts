@@ -11,12 +11,14 @@ import { encodeTags, type WireKey } from '#protocol';
 import { earlierOf } from '../../../../cmd/restore/reconcile/replay-items.ts';
 import { type Change, isUnpaid, type LoggedTransaction, UNKNOWN_ID } from '../../../../cmd/restore/source/logged-changes.ts';
 import { Random } from '../../../../cmd/shared/random.ts';
+import { Ledger } from '../../../../consensus/ledger/ledger.ts';
 import type { AccountQuery } from '../../../../consensus/ports/account-reads.ts';
 import { mutationsOf } from '../../../../consensus/vocabulary/effects.ts';
 import { postedOf } from '../../../../consensus/vocabulary/posted.ts';
 import type { SubmitResult } from '../../../../consensus/vocabulary/types.ts';
 import { envelopeHold, envelopeReference } from '../../../../rpc/protocol/envelope.ts';
 import { DescribedWrites, describedNames, NEAR_MS, named, namesIn, STATE_KEYS, TAGS, writeOf } from '../../../support/described-writes.ts';
+import { logInFormat2 } from '../../../support/format-2-writer.ts';
 import { runsOf } from '../../../support/property-runs.ts';
 import { type CalledWrite, RESUME_KEY, ReplaySite } from '../../../support/replay-site.ts';
 
@@ -155,11 +157,14 @@ function queriesOf(source: ReplaySite, { writes }: History, random: Random): Acc
 /** Returns the `describedNames` and the `CASES` that it has replayed. */
 async function checkSeed(seed: number, formats: { source: ClusterFormat; restored: ClusterFormat }): Promise<string[]> {
   const random = new Random(seed);
+  let isFormat2 = formats.source === 2;
+  using _writer = { [Symbol.dispose]: logInFormat2(Ledger.prototype, () => isFormat2) };
   await using source = await ReplaySite.started(formats.source);
   const history = await runHistory(source, random);
   const ends = source.leader.log.entries.flatMap(({ firstOffset, count }) => (count > 0 ? firstOffset + count - 1 : []));
   const fork = random.pick(ends.slice(0, ends.length / 2));
   const lost = source.log(fork);
+  isFormat2 = false;
   await using restored = await source.restored({ fork, format: formats.restored, aheadMs: random.pick([0, 5_000, 86_400_000]) });
   const shift = random.integer(0, 2);
   for (let at = 0; at < shift; at++) await restored.cluster.resolved(restored.sendVoid(named(`shift-${at}`)));
@@ -218,7 +223,6 @@ async function checkSeed(seed: number, formats: { source: ClusterFormat; restore
 }
 
 for (const [source, restored, runs] of [
-  [2, 2, runsOf(8, { quick: 2 })],
   [2, 5, runsOf(8, { quick: 2 })],
   [3, 3, runsOf(16, { quick: 3 })],
   [5, 5, runsOf(32, { quick: 6 })],

@@ -6,6 +6,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { type TestContext, test } from 'node:test';
 import { NodeFormat } from '../../../../cmd/server/node-format.ts';
+import type { ClusterFormat } from '../../../../consensus/ports/cluster-format.ts';
 import type { NodeId } from '../../../../consensus/vocabulary/types.ts';
 import { findBackup } from '../../../../log/backup/generations.ts';
 import { openDataDirectory } from '../../../../log/data-directory.ts';
@@ -15,11 +16,12 @@ import { takeInventory } from '../../../../log/inspect/inventory.ts';
 import { openLevelKeyIndex } from '../../../../log/level/level-key-index.ts';
 import { INCARNATION } from '../../../support/log-fixture.ts';
 
-async function open(path: string) {
+/** Formats 1 to 3 stand for any that a version writes. */
+async function open(path: string, options: { readonly oldestWritten?: ClusterFormat } = { oldestWritten: 1 }) {
   const directory = await openDataDirectory({ disk: nodeDisk(), path, nodeId: 'n1' as NodeId, newIncarnation: () => INCARNATION });
   const keyIndex = await openLevelKeyIndex(`${path}/key-index`);
   const events: string[] = [];
-  const format = await NodeFormat.open({ directory, keyIndex }, (event) => void events.push(event));
+  const format = await NodeFormat.open({ directory, keyIndex }, (event) => void events.push(event), options.oldestWritten);
   const formats = () => [format.current, directory.format, keyIndex.format];
   return { format, events, formats, [Symbol.asyncDispose]: () => keyIndex.close() };
 }
@@ -72,6 +74,14 @@ test('a start keeps format 2, and completes a change to format 3 that a crash in
   await writeFormatFile(nodeDisk(), path, 3);
   await using node = await open(path);
   assert.deepEqual(node.formats(), [3, 3, 3]);
+});
+
+test('a start raises both marks of an earlier release to format 5, and logs that once', async (t) => {
+  const path = await finalizedDirectory(t);
+  for (const events of [['format-raised'], []]) {
+    await using node = await open(path, {});
+    assert.deepEqual([node.formats(), node.events], [[5, 5, 5], events]);
+  }
 });
 
 test('a failed write keeps format 1, is logged, and can be repeated', async (t) => {

@@ -29,6 +29,7 @@ import { legsIn } from '../../../../consensus/vocabulary/effects.ts';
 import { KEY_ROW_BYTES } from '../../../../consensus/vocabulary/key-rows.ts';
 import { postedOf, visitLegs } from '../../../../consensus/vocabulary/posted.ts';
 import type { Entry, Submission } from '../../../../consensus/vocabulary/types.ts';
+import { logInFormat2 } from '../../../support/format-2-writer.ts';
 import { encodePacked } from '../../../support/packed-request.ts';
 import { parseEnvelope } from '../../../support/parse-envelope.ts';
 import { runsOf, sized } from '../../../support/property-runs.ts';
@@ -50,7 +51,8 @@ const hex = (bytes: Uint8Array | undefined): string => Buffer.from(bytes ?? []).
 
 class Leader {
   format = 3;
-  readonly ledger = new Ledger({ limits: LIMITS, namedKeysIndexedThrough: 0, clusterFormat: () => this.format });
+  readonly ledger = new Ledger({ limits: LIMITS, namedKeysIndexedThrough: 0 });
+  readonly restoreWriter = logInFormat2(this.ledger, () => this.format === 2);
   readonly #pending: BatchItem[] = [];
 
   admit(submission: Submission): AdmissionDecision {

@@ -2,9 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { byteString } from '#model/bytes.js';
 import { decodeAnnotations, decodeTags, encodeTags } from '#protocol';
-import { endedHoldId } from '../../../../consensus/accounts/derived-records.ts';
 import type { AccountOperation } from '../../../../consensus/vocabulary/accounts.ts';
 import { defined } from '../../../../consensus/vocabulary/assert.ts';
 import {
@@ -119,7 +117,7 @@ test('effects that do not fit a row are refused, and change nothing', () => {
   assert.equal(leader.admit(request(2, [leg('alice', 'shop', 101n)])), 'INSUFFICIENT_FUNDS');
 });
 
-test('the largest request of cluster format 2 fits in format 3, although its row has more than 65,535 slots', () => {
+test('annotations do not count towards the largest request, although its row has more than 65,535 slots', () => {
   const metadata = JSON.stringify({ note: 'x'.repeat(1000) });
   const opens = (count: number) =>
     request(
@@ -127,32 +125,15 @@ test('the largest request of cluster format 2 fits in format 3, although its row
       Array.from({ length: count }, (_, at) => ({ ...open(`a${at}`), metadata }) as AccountOperation),
     );
   let largest = 1065;
-  while (new Leader({ clusterFormat: () => 2 }).admit(opens(largest)) === 'TOO_LARGE') largest--;
-  for (const clusterFormat of [() => 2, () => 3]) {
-    const leader = new Leader({ clusterFormat });
-    assert.deepEqual([leader.admit(opens(largest + 1)), leader.admit(opens(largest))], ['TOO_LARGE', 'accepted']);
-    leader.admit(request(3, [leg('alice', 'a0', 1n)]));
-    const payload = encodeBatch(leader.pending);
-    assert.equal(payload.length > 2 * 1024 * 1024, clusterFormat() === 3);
-    assert.ok(isBatch(payload, 2));
-    assert.deepEqual(batchPrefix(payload, 1), encodeBatch(leader.pending.slice(0, 1)));
-    leader.commit();
-    assert.equal(leader.balanceOf('a0'), 1n);
-  }
-});
-
-test('in cluster format 2, neither the effects nor the records have anything of format 3', () => {
-  const leader = new Leader({ clusterFormat: () => 2 });
-  const hold = request(2, [{ kind: 'hold', hold: HOLD, from: 'alice', to: 'shop', amount: 5n }]);
-  const requests = [hold, request(3, [{ kind: 'release', hold: HOLD }, open('bob')]), request(4, [leg('alice', 'shop', 101n)])];
-  leader.lookUp(hold);
-  for (const one of requests)
-    leader.admit({ ...one, accounts: { ...defined(one.accounts, 'operations'), caller: { name: 'ann', via: '' } } });
-  const none = decodeAnnotations(new Uint8Array(0));
-  assert.deepEqual(batchOutcomes(encodeBatch(leader.pending), 3)?.map(decodeAnnotations), [none, none, none]);
+  while (new Leader().admit(opens(largest)) === 'TOO_LARGE') largest--;
+  const leader = new Leader();
+  assert.deepEqual([leader.admit(opens(largest + 1)), leader.admit(opens(largest))], ['TOO_LARGE', 'accepted']);
+  leader.admit(request(3, [leg('alice', 'a0', 1n)]));
+  const payload = encodeBatch(leader.pending);
+  assert.ok(payload.length > 2 * 1024 * 1024 && isBatch(payload, 2));
+  assert.deepEqual(batchPrefix(payload, 1), encodeBatch(leader.pending.slice(0, 1)));
   leader.commit();
-  assert.equal(leader.ledger.accounts.dataFormat, 2);
-  assert.deepEqual([...(leader.ledger.recentRecord(endedHoldId(byteString(HOLD.digest)))?.content ?? [])], [3, ...new Array(15).fill(0)]);
+  assert.equal(leader.balanceOf('a0'), 1n);
 });
 
 test('a transaction may inherit 256 tags, and no more', () => {
@@ -271,7 +252,7 @@ test('the largest holds can be applied together, although their digests begin wi
 
 // Such an outcome had no field at all, and followers refuse a batch with an empty outcome.
 test('a grant and a revocation without a caller form a valid batch', () => {
-  const leader = new Leader({ clusterFormat: () => 3 });
+  const leader = new Leader();
   const grant = {
     kind: 'grant',
     name: 'cards',

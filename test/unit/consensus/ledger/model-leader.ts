@@ -13,6 +13,7 @@ import { recordedOf } from '../../../simulation/account-checker.ts';
 import { detailsOf, keyOf, namedKey, wireOperationOf } from '../../../simulation/account-wire.ts';
 import type { Operation, OperationOf } from '../../../support/account-books.ts';
 import { AccountModel } from '../../../support/account-model.ts';
+import { logInFormat2 } from '../../../support/format-2-writer.ts';
 import { unpackKeys } from '../../../support/key-rows.ts';
 import { parseEnvelope } from '../../../support/parse-envelope.ts';
 import { GENEROUS_LIMITS } from '../../../support/submissions.ts';
@@ -55,7 +56,8 @@ export function envelopeOf(key: string, operations: readonly Operation[], effect
 
 export class ModelLeader {
   format = 5;
-  readonly ledger = new Ledger({ limits: LIMITS, namedKeysIndexedThrough: 0, clusterFormat: () => this.format });
+  readonly ledger = new Ledger({ limits: LIMITS, namedKeysIndexedThrough: 0 });
+  readonly restoreWriter = logInFormat2(this.ledger, () => this.format === 2);
   #model = new AccountModel();
   readonly #index = new Map<string, NamedKeyRecord>();
   readonly #effects = new Map<number, Uint8Array>();

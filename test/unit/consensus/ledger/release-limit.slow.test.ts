@@ -5,10 +5,10 @@ import { test } from 'node:test';
 import { idOf } from '../../../support/submissions.ts';
 import { Leader, request } from './account-leader.ts';
 
-test('the most releases that fit in cluster format 2 fit in format 3', () => {
+test('the annotations of releases do not count towards the size limit', () => {
   const holds = Array.from({ length: 26_000 }, (_, at) => ({ id: `${at}`, digest: idOf(100 + at) }));
-  const decide = (format: number, count: number): string => {
-    const leader = new Leader({ clusterFormat: () => format });
+  const decide = (count: number): string => {
+    const leader = new Leader();
     for (const [key, part] of [holds.slice(0, 13_000), holds.slice(13_000)].entries()) {
       const placement = request(
         2 + key,
@@ -20,5 +20,5 @@ test('the most releases that fit in cluster format 2 fit in format 3', () => {
     const releases = holds.slice(0, count).map((hold) => ({ kind: 'release', hold }) as const);
     return leader.admit(request(4, releases));
   };
-  assert.deepEqual([decide(2, 21_000), decide(3, 21_000), decide(3, 26_000)], ['accepted', 'accepted', 'TOO_LARGE']);
+  assert.deepEqual([decide(21_000), decide(26_000)], ['accepted', 'TOO_LARGE']);
 });

@@ -79,7 +79,7 @@ test('a node that raises its format ends the open streams of a released version,
   format.current = 2;
   receiver.server.membersChanged();
   await until(() => refusalsIn(release.events).length === 2);
-  assert.match(refusalsIn(release.events)[0] ?? '', /^PROTOCOL: the cluster has format 2, which needs version 0\.2\.0 or later/);
+  assert.match(refusalsIn(release.events)[0] ?? '', /^PROTOCOL: the cluster has format 2, which needs version 0\.8\.0 or later/);
   assert.equal(isConnected(release), false);
 });
 

@@ -147,7 +147,7 @@ test('the handshake of format 3 keeps its bytes, and refuses the ranges of 0.2.0
     { protocolMin: 1, protocolMax: 2 },
     { protocolMin: 2, protocolMax: 2 },
   ])
-    assert.match(protocolRefusal(range, format)?.detail ?? '', /^the cluster has format 3, which needs version 0\.3\.0 or later/);
+    assert.match(protocolRefusal(range, format)?.detail ?? '', /^the cluster has format 3, which needs version 0\.8\.0 or later/);
   assert.equal(protocolRefusal({ protocolMin: 2, protocolMax: 2 }, new MemoryFormat(2)), undefined);
 });
 
@@ -158,7 +158,7 @@ test('the handshake of format 4 keeps its bytes, and refuses 0.3.0, which format
   assert.deepEqual([decodeStreamStart(bytes), encodeStreamStart(start)], [start, bytes]);
   for (const protocolMin of [1, 2, 3]) {
     const range = { protocolMin, protocolMax: 3 };
-    assert.match(protocolRefusal(range, format)?.detail ?? '', /^the cluster has format 4, which needs version 0\.4\.0 or later/);
+    assert.match(protocolRefusal(range, format)?.detail ?? '', /^the cluster has format 4, which needs version 0\.8\.0 or later/);
     assert.equal(protocolRefusal(range, new MemoryFormat(3)), undefined);
   }
 });
@@ -170,7 +170,7 @@ test('the handshake of format 5 keeps its bytes, and refuses 0.5.0, which format
   assert.deepEqual([decodeStreamStart(bytes), encodeStreamStart(start)], [start, bytes]);
   for (const protocolMin of [1, 2, 3, 4]) {
     const range = { protocolMin, protocolMax: 4 };
-    assert.match(protocolRefusal(range, format)?.detail ?? '', /^the cluster has format 5, which needs version 0\.6\.0 or later/);
+    assert.match(protocolRefusal(range, format)?.detail ?? '', /^the cluster has format 5, which needs version 0\.8\.0 or later/);
     assert.equal(protocolRefusal(range, new MemoryFormat(4)), undefined);
   }
 });

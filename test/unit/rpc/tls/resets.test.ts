@@ -26,8 +26,7 @@ const DIALERS: Record<string, Dial> = {
   peer: (address, credentials) => {
     const connection = new GrpcConnection({ address, to: N2, credentials });
     const call = async () =>
-      connection.acceptsCalls &&
-      new Promise((ended) => connection.call('/call', { request: Buffer.alloc(0), ended }));
+      connection.acceptsCalls && new Promise((ended) => connection.call('/call', { request: Buffer.alloc(0), ended }));
     return { call, close: () => connection.close() };
   },
 };

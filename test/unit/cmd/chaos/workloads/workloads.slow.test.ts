@@ -1,13 +1,11 @@
 // The built-in workloads against the in-memory ledger: they produce every kind of call, and stay within their prefix.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Ledgerline } from '@ledgerline/client';
 import { memoryLedger } from '@ledgerline/client/testing';
 import { type Call, callSchema, isWrite } from '../../../../../cmd/chaos/record/calls.ts';
 import type { RunEvent } from '../../../../../cmd/chaos/record/run-record.ts';
 import { startWorkloads, WORKLOAD_NAMES } from '../../../../../cmd/chaos/workloads/workloads.ts';
 import { keyJson } from '../../../../../rpc/formats/transaction-json.ts';
-import { sized } from '../../../../support/property-runs.ts';
 import { until } from '../../../../support/until.ts';
 
 const OPERATIONS = 'open transfer hold adjust capture release reverse submit list-append read-lists read-balances tail'.split(' ');
@@ -61,25 +59,6 @@ test('the workloads perform every operation, and touch only keys and accounts un
     [],
   );
 });
-
-for (const [format, later] of [
-  [2, ['by', 'tags', 'effectiveAt', 'force', ...REFUND_FIELDS]],
-  [4, REFUND_FIELDS],
-] as const) {
-  test(`the bank workload uses nothing of a later format on a cluster with format ${format}`, async (context) => {
-    await using testing = await memoryLedger();
-    context.mock.method(Ledgerline.prototype, 'clusterFormat', async () => format);
-    const target = { url: testing.url, connectOptions: {}, nodes: () => [] };
-    const calls: Call[] = [];
-    const record = (call: Call) => calls.push(call);
-    const workloads = await startWorkloads({ names: ['bank'], target, rate: 2_000, seed: 1, prefix: '', record, recordEvent: () => {} });
-    await until(() => calls.length > sized({ quick: 100, full: 300 })).finally(workloads.stop);
-    assert.deepEqual(
-      calls.filter((call) => (call.op === 'reverse' && 'amount' in call) || later.some((field) => fieldsOf(call).includes(field))),
-      [],
-    );
-  });
-}
 
 test('the start fails, without starting the load, if the accounts cannot be opened', async () => {
   await using testing = await memoryLedger();

@@ -1,17 +1,20 @@
 // Reads and late clearings of holds whose transactions precede cluster format 3, or are compacted.
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
+import { Ledger } from '../../../../../consensus/ledger/ledger.ts';
 import { HoldPlacements } from '../../../../../consensus/node/accounts/hold-placements.ts';
 import { LegChain } from '../../../../../consensus/node/accounts/leg-chain.ts';
 import type { ClusterFormat } from '../../../../../consensus/ports/cluster-format.ts';
 import type { StorageOptions } from '../../../../../consensus/ports/storage-options.ts';
 import { worldOf } from '../../../../support/account-cluster.ts';
 import { collect } from '../../../../support/account-journal.ts';
+import { logInFormat2 } from '../../../../support/format-2-writer.ts';
 
 const HOLD = { from: 'a', to: 'b', amount: 100n };
 
 async function upgradingWorld(t: TestContext, storage: Partial<StorageOptions> = {}) {
   let format: ClusterFormat = 2;
+  t.after(logInFormat2(Ledger.prototype, () => format === 2));
   const world = await worldOf(t, storage, (cluster) => {
     cluster.clusterFormat = () => format;
   });

@@ -62,19 +62,6 @@ test('a periodic snapshot does not grow with the named keys, and does not read t
   await cluster.close();
 });
 
-test('every snapshot is complete until the upgrade is finalized', async () => {
-  const cluster = await started(1, {}, 1);
-  const host = cluster.host(1);
-  await commitNamed(cluster, 40);
-  await cluster.snapshot();
-  assert.deepEqual(host.snapshots.thin.list(), []);
-  assert.ok(host.log.entries.every(({ type, payload }) => type !== 'snapshot-point' || payload.length === 0));
-  cluster.clusterFormat = () => 2;
-  await commitNamed(cluster, 30);
-  assert.equal(newestThin(host).namedKeys, 0);
-  await cluster.close();
-});
-
 test('a restart continues from a thin snapshot without loading keys or reading older entries', async () => {
   const cluster = await started(1);
   const host = cluster.host(1);
@@ -146,13 +133,14 @@ test('retention completes snapshots less often as the keys grow, and drops the l
 });
 
 test('a completed snapshot equals the one that a node without thin snapshots takes at that point', async () => {
-  const cluster = await started(3, DROPS_LOG, 1);
-  const [leader, unfinalized] = [await cluster.leading(), await cluster.follower()];
-  cluster.clusterFormat = (host) => (host === unfinalized ? 1 : 2);
+  const cluster = await started(3, DROPS_LOG);
+  const [leader, other] = [await cluster.leading(), await cluster.follower()];
+  // A node takes complete snapshots while its newest one has no keys.
+  const list = other.snapshots.list.bind(other.snapshots);
+  other.snapshots.list = () => list().map((info) => ({ ...info, namedKeys: 0 }));
   while (cluster.logged(leader, 'snapshot-completed').length === 0) await commitNamed(cluster, 2);
-  assert.deepEqual(unfinalized.snapshots.thin.list(), []);
-  assert.deepEqual(leader.snapshots.list()[0], unfinalized.snapshots.list()[0]);
-  assert.deepEqual(cluster.partition(leader).storageStatus().diverged, []);
+  assert.deepEqual(other.snapshots.thin.list(), []);
+  assert.deepEqual(leader.snapshots.list()[0], list()[0]);
   await cluster.close();
 });
 
