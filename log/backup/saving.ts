@@ -2,7 +2,7 @@
 // belongs to no node, so a crash leaves a valid log and the next save resumes at its end. The manifest is written last;
 // until then the previous one stays valid. A save never deletes history. See RECOVERY.md ("Backups").
 
-import { type ClusterFormat, highestFormat } from '../../consensus/ports/cluster-format.ts';
+import { type ClusterFormat, highestFormat, isClusterFormat, NEWEST_CLUSTER_FORMAT } from '../../consensus/ports/cluster-format.ts';
 import type { Disk } from '../../consensus/ports/disk.ts';
 import type { PartitionStorage } from '../../consensus/ports/partition-storage.ts';
 import type { SnapshotStore } from '../../consensus/ports/snapshot-store.ts';
@@ -65,7 +65,7 @@ export interface ClusterSource extends SnapshotSource, RestoreKind {
   /** The lowest first index of the nodes' local logs, 1 by default. Earlier entries may be served from an archive. */
   localFirstIndex?(partition: number): Promise<number>;
   /** The cluster format, 1 by default. Queried before and after the entries, in case an upgrade is finalized. */
-  format?(): Promise<ClusterFormat>;
+  format?(): Promise<number>;
   /** Empty by default. */
   ancestry?(): Promise<Ancestry>;
   fetch(partition: number, wanted: { readonly node: string; readonly index: number; readonly position: number }): AsyncIterable<Uint8Array>;
@@ -115,12 +115,13 @@ export interface SaveOptions {
 
 /**
  * Saves everything that was acknowledged before the call, and returns the manifest. Throws `WRONG_CLUSTER`, `CORRUPT`,
- * and errors of the disk and the source.
+ * `VERSION`, and errors of the disk and the source.
  */
 export async function saveBackup(options: SaveOptions): Promise<BackupManifest> {
   const { disk, path, source, onEvent } = options;
   // Transactions acknowledged from now on may be missing.
   const savedAt = options.now();
+  await knownFormatOf(source, path);
   const generations = await prepareGenerations(disk, path);
   const previous = await readManifest(disk, path);
   if (previous !== undefined && previous.cluster !== source.cluster) throw otherCluster(path, previous.cluster, source.cluster);
@@ -199,7 +200,7 @@ async function fillGeneration(options: SaveOptions, { data, previous, goals }: G
     const offsets = goals.map(({ offset }) => offset);
     // An interrupted first save is recognized by its missing manifest.
     if (previous !== undefined && offsets.length > 0) await writeGoal(options.disk, path, offsets);
-    await recordFormat(directory, source, previous);
+    await recordFormat(directory, options, previous);
     const partitions: BackedUpPartition[] = [];
     const endTimes: number[] = [];
     for (let partition = 1; partition <= source.partitions; partition++) {
@@ -216,7 +217,7 @@ async function fillGeneration(options: SaveOptions, { data, previous, goals }: G
     const { cluster, limits } = source;
     const time = before?.isEndTime === undefined ? {} : { isEndTime: true as const };
     const isComplete = endTimes.length === 0;
-    const clusterFormat = await recordFormat(directory, source, previous);
+    const clusterFormat = await recordFormat(directory, options, previous);
     const savedAt = before?.savedAt ?? Math.min(...endTimes);
     const archive = (await source.archiveBefore?.(partitions)) ?? before?.archive;
     const ownArchive = (await source.ownArchive?.(partitions)) ?? before?.ownArchive;
@@ -241,10 +242,25 @@ async function fillGeneration(options: SaveOptions, { data, previous, goals }: G
 }
 
 /** Earlier `log` commands would skip transfer rows silently, and they read only the directory's own marker. */
-async function recordFormat(directory: DataDirectory, source: ClusterSource, previous: BackupManifest | undefined): Promise<ClusterFormat> {
-  const format = highestFormat(previous?.clusterFormat ?? 1, (await source.format?.()) ?? 1);
+async function recordFormat(
+  directory: DataDirectory,
+  { source, path }: SaveOptions,
+  previous: BackupManifest | undefined,
+): Promise<ClusterFormat> {
+  const format = highestFormat(previous?.clusterFormat ?? 1, await knownFormatOf(source, path));
   if (format >= 3) await directory.raiseFormat(format);
   return format;
+}
+
+/** Throws `VERSION` for a later format. Under a lower label, this version would restore data that it cannot read. */
+export async function knownFormatOf(source: Pick<ClusterSource, 'format'>, path: string): Promise<ClusterFormat> {
+  const format = (await source.format?.()) ?? 1;
+  if (isClusterFormat(format)) return format;
+  throw new LogError('VERSION', {
+    what: `the cluster has format ${format}, this version supports up to ${NEWEST_CLUSTER_FORMAT}`,
+    next: 'Save the backup with the version of ledgerline that the nodes run.',
+    location: { file: path },
+  });
 }
 
 /** The time of the last entry. Everything that was committed before it is in this log. */

@@ -215,7 +215,13 @@ export class FakeNode {
       }),
       describe: (call: ServerUnaryCall<Buffer, Buffer>, callback: sendUnaryData<Buffer>) => {
         if (this.describesToFail-- > 0) callback({ code: status.UNAVAILABLE });
-        else this.#unary(() => encodeDescribeResponse(this.#describe()))(call, callback);
+        else
+          this.#unary(() =>
+            encodeDescribeResponse({
+              ...this.#describe(),
+              ...(this.cluster.format !== undefined && { clusterFormat: this.cluster.format }),
+            }),
+          )(call, callback);
       },
       digestAt: this.#unary((request) => {
         const { index } = decodeDigestAtRequest(request);
@@ -426,6 +432,8 @@ export class FakeNode {
 export class FakeCluster {
   id = 'c'.repeat(64);
   protocol = 3;
+  /** The cluster format that the nodes report, if any. */
+  format: number | undefined;
   acknowledge: 'durable' | 'received' = 'durable';
   partitions = 1;
   term = 1;

@@ -26,22 +26,17 @@ const UNKNOWN_HINT = 'some nodes may have the new format already: do not roll ba
 /** The fields of a status if some node supports a higher format than the cluster has. */
 export function pendingUpgradeOf(descriptions: readonly DescribeResponse[]): Pick<ClusterStatus, 'isUpgradePending' | 'clusterFormat'> {
   const format = formatOf(descriptions);
-  return highest(descriptions.map(supportedBy)) > format ? { isUpgradePending: true, clusterFormat: format } : {};
+  return descriptions.some((description) => supportedBy(description) > format) ? { isUpgradePending: true, clusterFormat: format } : {};
 }
 
 /** One node with a format is enough: the others adopt it. */
 function formatOf(descriptions: readonly DescribeResponse[]): ClusterFormat {
-  return highest(descriptions.map(({ clusterFormat = 1 }) => clusterFormat));
+  return Math.max(1, ...descriptions.map(({ clusterFormat = 1 }) => clusterFormat));
 }
 
-/** Nodes of version 0.2.0 send only their current format, and earlier ones send neither field. */
-function supportedBy({ clusterFormat, clusterFormatMax }: DescribeResponse): number {
-  return clusterFormatMax ?? (clusterFormat === undefined ? 1 : 2);
-}
-
-/** A format that this version does not know counts as its newest. */
-function highest(formats: readonly number[]): ClusterFormat {
-  return Math.min(NEWEST_CLUSTER_FORMAT, Math.max(1, ...formats)) as ClusterFormat;
+/** A format that this version does not know counts as its newest, so that it never finalizes to such a format. */
+function supportedBy({ clusterFormatMax = 1 }: DescribeResponse): number {
+  return Math.min(NEWEST_CLUSTER_FORMAT, clusterFormatMax);
 }
 
 /** Queries all nodes. Rejects with UNREACHABLE if none responds. */
@@ -57,9 +52,9 @@ export function finalizeUpgrade(context: ClientContext, options: CallOptions): P
     const described = await describe(cluster, scope);
     const before = formatOf(described);
     // The format of the newest node, so that a partly upgraded cluster is blocked instead of being half finalized.
-    const format = highest([2, ...described.map(supportedBy)]);
+    const format = Math.max(...described.map(supportedBy));
     const outdated = nodesOf(described.filter((description) => supportedBy(description) < format));
-    // The leader may run an earlier version, which lacks this call or this format.
+    // The leader may run an earlier version, which lacks this format.
     if (before < format && outdated.length > 0) {
       const answered = nodesOf(described);
       throw blockedError(scope, { outdated, unreachable: cluster.members.filter((id) => !answered.includes(id)) });
@@ -79,7 +74,7 @@ export function finalizeUpgrade(context: ClientContext, options: CallOptions): P
     const answer = await callNode<Exclude<FinalizeUpgradeAnswer, { kind: 'refused' }>>(cluster, scope, call, choose);
     if (answer.kind === 'refused') throw refusalError(scope, answer);
     if (answer.kind === 'blocked') throw blockedError(scope, answer);
-    const after = highest([answer.format ?? 2]);
+    const after = answer.format ?? format;
     return { format: after, changed: answer.changed || before < after, pending: answer.pending };
   });
 }

@@ -1,11 +1,10 @@
 // The public types of `finalizeUpgrade()` and `clusterFormat()`.
-import type { FORMATS } from '../../model/formats.ts';
 
 /**
  * The format of a cluster, an integer from 1. It determines the available features, and the earliest version to which
- * the cluster can be rolled back. docs/compatibility.md lists the formats.
+ * the cluster can be rolled back. docs/compatibility.md lists the formats. A later release may report a higher one.
  */
-export type ClusterFormat = keyof typeof FORMATS;
+export type ClusterFormat = number;
 
 /** The result of `finalizeUpgrade()`. */
 export interface UpgradeFinalized {

@@ -3,7 +3,7 @@
 
 import { BACKUP_IDLE_ROUNDS_MAX } from '../../../consensus/vocabulary/limits.ts';
 import type { LogBase } from '../../../consensus/vocabulary/types.ts';
-import { type ClusterSource, CompactedError, type SaveGoal, type SaveOptions } from '../../backup/saving.ts';
+import { type ClusterSource, CompactedError, knownFormatOf, type SaveGoal, type SaveOptions } from '../../backup/saving.ts';
 import { withStartingSnapshot } from '../../backup/starting-snapshot.ts';
 import { equalBytes } from '../../format/bytes.ts';
 import { emptyBase } from '../../format/log-end.ts';
@@ -35,7 +35,7 @@ export async function saveArchive(archive: Archive, options: ArchiveSaveOptions)
   const { source } = options;
   const goals = await Promise.all(Array.from({ length: source.partitions }, (_, at) => source.goal(at + 1)));
   await recordGoals(archive, goals, options);
-  await archive.raiseFormat((await source.format?.()) ?? 1);
+  await archive.raiseFormat(await knownFormatOf(source, archive.url));
   const saved: SavedPartition[] = [];
   const gaps: string[] = [];
   for (const [at, goal] of goals.entries()) {
