@@ -28,6 +28,22 @@ export function planIndex(facts: IndexFacts): IndexStep {
   return isReplaced || facts.isForeign ? 'rebuild-index' : 'catch-up-index';
 }
 
+export interface StateFacts {
+  /** Whether the state store belongs to another history, or cannot be verified. */
+  readonly isRejected: boolean;
+  /** Whether the log is whole, or continues a snapshot that the node has verified. */
+  readonly canReplay?: boolean | undefined;
+}
+
+export type StateStep = 'keep-state' | 'verify-snapshot' | 'erase-state' | 'ask-peers';
+
+/** The state may be the last intact copy, so it stays until its replacement has been verified. */
+export function planState(facts: StateFacts): StateStep {
+  if (!facts.isRejected) return 'keep-state';
+  if (facts.canReplay === undefined) return 'verify-snapshot';
+  return facts.canReplay ? 'erase-state' : 'ask-peers';
+}
+
 // ---- While the partition cannot start ----
 
 /** What the node knows without a request. */

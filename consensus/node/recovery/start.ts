@@ -27,7 +27,7 @@ import {
 } from '../snapshots/snapshot-loading.ts';
 import { type CheckedStores, checkSnapshots, checkStores } from '../state/derived-data.ts';
 import type { KeyState } from './key-state.ts';
-import { type IndexFacts, planIndex } from './plan.ts';
+import { type IndexFacts, planIndex, planState } from './plan.ts';
 
 export type StartContext = LoadContext & Pick<PartitionContext, 'initialMembership' | 'storage' | 'observe'>;
 
@@ -51,10 +51,9 @@ export async function restoreAtStart(context: StartContext, log: StartingLog, ke
   else if (checked.keys.kind === 'foreign') keys.handleRejected();
   else if (checked.keys.kind === 'unverifiable' && !keys.isTrusted) keys.handleDoubt();
   const keysWhy = await prepareIndex(context, log, checked, keys);
-  // The state may be the last intact copy, so it stays until its replacement has been verified.
-  if (checked.stateWhy !== undefined && !(await canReplay(context, log, allSnapshots(snapshots)))) throw missingSnapshot(context);
+  const stateWhy = await prepareState(context, log, checked);
   if (keysWhy !== undefined) keys.handleRejected();
-  await clearStores(context, { keysWhy, stateWhy: checked.stateWhy });
+  await clearStores(context, { keysWhy, stateWhy });
   const restored = await restoreNewest(context, log);
   const snapshot = restored?.snapshot;
   if (snapshot === undefined && base.index > 0) throw missingSnapshot(context);
@@ -142,6 +141,15 @@ async function prepareIndex(
   return step === 'erase-index' || step === 'rebuild-index' ? (why ?? 'no peer supplies its missing keys') : undefined;
 }
 
+/** Follows `planState`, and returns why the state store must be emptied, if it must. */
+async function prepareState(context: StartContext, log: StartingLog, { stateWhy }: CheckedStores): Promise<string | undefined> {
+  const facts = { isRejected: stateWhy !== undefined };
+  let step = planState(facts);
+  if (step === 'verify-snapshot') step = planState({ ...facts, canReplay: await canReplay(context, log) });
+  if (step === 'ask-peers') throw missingSnapshot(context);
+  return step === 'erase-state' ? stateWhy : undefined;
+}
+
 /** Whether the keys up to the entry `to` can be rebuilt locally. Rejects with `DamagedEntriesError`. */
 async function readLocalSource(context: StartContext, log: StartingLog, to: number): Promise<boolean> {
   const { storage, snapshots } = context;
@@ -158,9 +166,9 @@ async function readLocalSource(context: StartContext, log: StartingLog, to: numb
   return true;
 }
 
-/** Whether the log is whole, or continues from a valid one of these snapshots. */
-async function canReplay(context: StartContext, log: StartingLog, among: readonly SnapshotInfo[]): Promise<boolean> {
-  const inLog = among.filter((info) => isSnapshotInLog(log, info));
+/** Whether the log is whole, or continues from a valid snapshot. */
+async function canReplay(context: StartContext, log: StartingLog): Promise<boolean> {
+  const inLog = allSnapshots(context.snapshots).filter((info) => isSnapshotInLog(log, info));
   return log.base.index === 0 || (await firstValid(context, inLog)) !== undefined;
 }
 

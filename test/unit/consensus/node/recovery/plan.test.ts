@@ -10,8 +10,11 @@ import {
   planIndex,
   planKeys,
   planStartup,
+  planState,
   type StartupFacts,
   type StartupStep,
+  type StateFacts,
+  type StateStep,
 } from '../../../../../consensus/node/recovery/plan.ts';
 import { readPage } from '../../../../support/page.ts';
 
@@ -96,6 +99,16 @@ test('the steps that start from local data', () => {
     'ask-peers': [{ keys: 'unverified', isForeign: true, isBehindThin: true, hasLocalSource: false }],
     'catch-up-index': [{ isBehindThin: true, hasLocalSource: true }],
     'rebuild-index': [{ keys: 'unverifiable', hasLocalSource: true }],
+  });
+});
+
+test('the state store is erased only after its replacement has been verified', () => {
+  const domains: Domains<StateFacts> = { isRejected: BOOLEAN, canReplay: [undefined, ...BOOLEAN] };
+  checkTable<StateFacts, StateStep>(planState, domains, {
+    'keep-state': [{}, { canReplay: false }, { canReplay: true }],
+    'verify-snapshot': [{ isRejected: true }],
+    'erase-state': [{ isRejected: true, canReplay: true }],
+    'ask-peers': [{ isRejected: true, canReplay: false }],
   });
 });
 
