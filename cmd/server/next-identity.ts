@@ -9,7 +9,7 @@ import { unless } from '../../log/format/errors.ts';
 import { withoutSystemFiles } from '../../log/format/system-files.ts';
 import { IDENTITY_FILE, NEXT_IDENTITY_FILE, saveIdentity } from '../../log/identity/identity-file.ts';
 import { KEY_INDEX_DIRECTORY } from '../../log/level/directories.ts';
-import { openLevelKeyIndex } from '../../log/level/level-key-index.ts';
+import { DirectoryLock } from '../../log/level/directory-lock.ts';
 
 /** Returns 32 random hex digits. */
 export function newIncarnation(): string {
@@ -26,7 +26,7 @@ export async function wipeIfReassigned(path: string): Promise<boolean> {
   const names = await namesIn(path);
   if (!names.includes(NEXT_IDENTITY_FILE)) return false;
   // Throws while another process has the directory open.
-  await (await openLevelKeyIndex(`${path}/${KEY_INDEX_DIRECTORY}`)).close();
+  await (await DirectoryLock.open(`${path}/${KEY_INDEX_DIRECTORY}`)).close();
   for (const name of await namesIn(path)) {
     if (name !== NEXT_IDENTITY_FILE) await rm(`${path}/${name}`, { recursive: true, force: true });
   }

@@ -2,15 +2,14 @@
 // connections. See docs/internals/cluster-format.md.
 import { type ClusterFormat, highestFormat, type LocalFormat, OLDEST_WRITTEN_FORMAT } from '../../consensus/ports/cluster-format.ts';
 import { messageOf } from '../../consensus/vocabulary/message-of.ts';
-import type { DataDirectory } from '../../log/data-directory.ts';
 import { Serial } from '../../log/keys/serial.ts';
-import type { VersionedKeyIndex } from '../../log/level/level-key-index.ts';
+import type { FormatMarker } from '../../log/level/directory-lock.ts';
 import type { Log } from './log-lines.ts';
 
 /** Both stores record the format, because older nodes check the key index and older tools check the directory. */
 interface FormatStores {
-  readonly directory: Pick<DataDirectory, 'format' | 'raiseFormat'>;
-  readonly keyIndex: Pick<VersionedKeyIndex, 'format' | 'raiseFormat'>;
+  readonly directory: FormatMarker;
+  readonly keyIndex: FormatMarker;
 }
 
 export class NodeFormat implements LocalFormat {

@@ -1,10 +1,9 @@
 // The key index of cluster format 1, in LevelDB: a record per id, and each partition's applied offset. A flipped bit
 // can make LevelDB lose keys silently, so every value has a CRC, the keys are counted, and opening verifies all of
-// them. In every format, LevelDB's file lock on this directory protects the whole data directory. The lock is released
-// even by kill -9.
+// them. directory-lock.ts opens the database.
 
 import { uint32At } from '#model/bytes.js';
-import { type ClusterFormat, highestFormat, NEWEST_CLUSTER_FORMAT } from '../../consensus/ports/cluster-format.ts';
+import type { ClusterFormat } from '../../consensus/ports/cluster-format.ts';
 import type { KeyStore, NamedKeysView } from '../../consensus/ports/key-index.ts';
 import { assert, checkInteger } from '../../consensus/vocabulary/assert.ts';
 import { ID_BYTES } from '../../consensus/vocabulary/batch.ts';
@@ -12,9 +11,10 @@ import { isAscending, KEY_ROW_BYTES, type KeyRows, keyCountOf, keyOffsetAt, last
 import { KEY_INDEX_WRITE_MS, STORE_LOAD_PAIRS, STORE_READ_PAIRS } from '../../consensus/vocabulary/limits.ts';
 import type { NamedKeyRecord } from '../../consensus/vocabulary/types.ts';
 import { getUint64, setUint64, viewOf } from '../format/bytes.ts';
+import { DirectoryLock, type FormatMarker } from './directory-lock.ts';
 import { KeyFilter } from './key-filter.ts';
 import {
-  LevelStore,
+  type LevelStore,
   PARTITION_BYTES,
   partitionKey,
   putPartition,
@@ -24,7 +24,6 @@ import {
   type ViewOptions,
 } from './level-store.ts';
 
-const VERSION_BYTES = 8;
 const RECORD_BYTES = 8 + ID_BYTES + 1;
 /** Applied offset and number of keys. */
 const PROGRESS_BYTES = 16;
@@ -40,15 +39,8 @@ interface Progress {
 
 const NO_PROGRESS: Progress = { appliedOffset: 0, keys: 0 };
 
-/** The version of the index is the cluster format. Every release checks it before it opens anything else. */
-export interface VersionedKeyIndex extends KeyStore {
-  readonly format: ClusterFormat;
-  /** Raises the format to at least `format`. Durable before it resolves. Calls must not overlap. */
-  raiseFormat(format: ClusterFormat): Promise<void>;
-}
-
 /** The LevelDB operations that the migration to sorted runs needs. */
-export interface LevelKeys extends VersionedKeyIndex {
+export interface LevelKeys extends KeyStore, FormatMarker {
   /** The key count of each partition that has any keys or a nonzero applied offset. */
   keyCounts(): ReadonlyMap<number, number>;
   /** Deletes a partition's keys and frees their space. `throwIfCancelled` runs between batches, and throws to stop. */
@@ -60,14 +52,13 @@ export interface LevelKeys extends VersionedKeyIndex {
  * `CORRUPT` if LevelDB or a checksum detects corruption, and `IO` otherwise.
  */
 export async function openLevelKeyIndex(path: string): Promise<LevelKeys> {
-  const store = await LevelStore.open({ what: 'key index', path });
+  const lock = await DirectoryLock.open(path);
   try {
-    const version = await store.checkVersion(NEWEST_CLUSTER_FORMAT, VERSION_BYTES);
-    const index = new LevelKeyIndex(store, await checkAll(store), highestFormat(version));
+    const index = new LevelKeyIndex(lock, await checkAll(lock.store));
     await index.clearUnfinished();
     return index;
   } catch (error) {
-    await store.close();
+    await lock.close();
     throw error;
   }
 }
@@ -108,23 +99,25 @@ async function checkAll(store: LevelStore): Promise<Contents> {
 class LevelKeyIndex implements LevelKeys {
   /** LevelDB blocks the event loop for several microseconds per key, so batches are small. */
   readonly batching = { keysMax: 4096, delayMs: KEY_INDEX_WRITE_MS };
-  format: ClusterFormat;
+  readonly #lock: DirectoryLock;
   readonly #store: LevelStore;
   readonly #progress: Map<number, Progress>;
   /** Contains every key in the index, and every key of a write in flight. */
   readonly #filter: KeyFilter;
 
-  constructor(store: LevelStore, { progress, filter }: Contents, format: ClusterFormat) {
-    this.format = format;
-    this.#store = store;
+  constructor(lock: DirectoryLock, { progress, filter }: Contents) {
+    this.#lock = lock;
+    this.#store = lock.store;
     this.#progress = progress;
     this.#filter = filter;
   }
 
-  async raiseFormat(format: ClusterFormat): Promise<void> {
-    if (this.format >= format) return;
-    await this.#store.writeVersion(format, VERSION_BYTES);
-    this.format = format;
+  get format(): ClusterFormat {
+    return this.#lock.format;
+  }
+
+  raiseFormat(format: ClusterFormat): Promise<void> {
+    return this.#lock.raiseFormat(format);
   }
 
   mayContain(partition: number, id: Uint8Array): boolean {
@@ -192,7 +185,7 @@ class LevelKeyIndex implements LevelKeys {
   }
 
   async close(): Promise<void> {
-    await this.#store.close();
+    await this.#lock.close();
   }
 
   keyCounts(): ReadonlyMap<number, number> {

@@ -10,7 +10,7 @@ import { toHex } from '../../../log/format/bytes.ts';
 import { LogError } from '../../../log/format/errors.ts';
 import { readOnlyDisk } from '../../../log/inspect/read-only-disk.ts';
 import { KEY_INDEX_DIRECTORY } from '../../../log/level/directories.ts';
-import { openLevelKeyIndex, type VersionedKeyIndex } from '../../../log/level/level-key-index.ts';
+import { type LevelKeys, openLevelKeyIndex } from '../../../log/level/level-key-index.ts';
 import { usageError } from '../../shared/exit.ts';
 import { asCommandError } from '../../shared/log-errors.ts';
 import { pathOf } from '../../shared/paths.ts';
@@ -73,7 +73,7 @@ export async function unfinishedSaveWarning({ disk, path, manifest }: BackupSour
 }
 
 /** Opens the key index of a data directory. As in a running node, its lock guards the directory until it is closed. */
-export async function lockDirectory(dataPath: string): Promise<VersionedKeyIndex> {
+export async function lockDirectory(dataPath: string): Promise<LevelKeys> {
   try {
     return await openLevelKeyIndex(`${dataPath}/${KEY_INDEX_DIRECTORY}`);
   } catch (error) {
