@@ -4,6 +4,7 @@ import { existsSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
 import { messageOf } from '../../consensus/vocabulary/message-of.ts';
 import { findOccupant, holdsHistory } from '../../log/archive/archive.ts';
+import { NO_ARCHIVE } from '../../log/archive/archive-types.ts';
 import { type ArchiveUrl, checkStoreWrites, parseArchiveUrl } from '../../log/archive/stores/open-store.ts';
 import type { ArchiveSource } from '../../log/identity/archive-source-file.ts';
 import { checkArchive } from '../server/archive/check-archive.ts';
@@ -12,7 +13,7 @@ import { checkCanHold, checkEmpty } from './data-directory.ts';
 import { planReplacement, type Replacement } from './fence.ts';
 import { type Origin, type Source, withSource } from './open-source.ts';
 import { type Host, hasTarget, type NodeContext, type RestoreRequest } from './request.ts';
-import { accessOf, isConfigured, withStore } from './source/archive-access.ts';
+import { accessOf, isConfigured, parseUrl, withStore } from './source/archive-access.ts';
 import { undoneChangesWarnings } from './source/undone-changes.ts';
 
 const USE_NEW_URL = 'nothing was marked; set archive.url to a new, empty location, the same on all nodes';
@@ -89,7 +90,7 @@ async function checkClusters({ source, target, replace }: PlanRequest, origin: O
     isBackup: source.kind === 'backup',
     hasTarget: hasTarget(target),
     records,
-    discard: [...replace.discard, ...discard].map(normalized),
+    discard: [...replace.discard, ...discard].map(discardedUrl),
     howToDiscard: host.howToDiscard,
   };
   return planReplacement(old, host);
@@ -104,13 +105,9 @@ function warnIfInside(source: string | undefined, { config: { node, archive }, n
   if (archive?.settings.url.startsWith(prefix) && !isConfigured(source, archive)) warn('archive.url');
 }
 
-/** The installers have always accepted a value that is no URL. It matches no archive. */
-function normalized(url: string): string {
-  try {
-    return parseArchiveUrl(url).url;
-  } catch {
-    return url;
-  }
+/** Throws if the value is neither a URL nor the name of a cluster without an archive. */
+function discardedUrl(url: string): string {
+  return url === NO_ARCHIVE ? url : parseUrl(url).url;
 }
 
 /** Throws if the URL belongs to the old cluster, even if it is empty now, or if a key is unusable. */

@@ -1,11 +1,9 @@
 // `ledgerline restore`: builds the request from the flags, and prints the result and the next steps.
-import { NO_ARCHIVE } from '../../../log/archive/archive-types.ts';
 import { historyDigest } from '../../../log/backup/manifest.ts';
 import type { Fence } from '../../restore/fence.ts';
 import { previewRestore } from '../../restore/plan.ts';
 import { addDiscardFlags, parseSource } from '../../restore/request.ts';
 import { type Restored, restore } from '../../restore/restore.ts';
-import { parseUrl } from '../../restore/source/archive-access.ts';
 import { toFlags } from '../../restore/source/source-plan.ts';
 import { loadConfig, type ServerConfig } from '../../server/server-config.ts';
 import { EXIT, type ExitCode, usageError } from '../../shared/exit.ts';
@@ -33,7 +31,6 @@ export async function runRestore(args: ArgumentsOf<typeof RESTORE>, context: Con
   const source = parseSource(args.dir);
   if (!args.replace && args.discard?.length) throw usageError('--discard needs --replace', 'a drill discards nothing, so omit it');
   const { discard = [] } = args;
-  for (const url of discard) if (url !== NO_ARCHIVE) parseUrl(url);
   const request = {
     source,
     options: archiveOptionsOf(args),

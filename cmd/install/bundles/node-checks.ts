@@ -10,6 +10,7 @@ import { checkStoreWrites, openStore, parseArchiveUrl } from '../../../log/archi
 import { RESTORED_FROM_FILE } from '../../../log/identity/backup-markers-file.ts';
 import { GENESIS_FILE } from '../../../log/identity/genesis-file.ts';
 import { loadConfig, type ServerConfig } from '../../server/server-config.ts';
+import { usageError } from '../../shared/exit.ts';
 import { shellLine } from '../../shared/shell.ts';
 import { DATA, NODE_CONFIG, NODE_UNIT, RESTORE_PAGE } from './bundle.ts';
 import { type Installation, refusal } from './installation.ts';
@@ -57,7 +58,10 @@ export async function checkCanStart(installation: Installation): Promise<void> {
 export async function checkCanRestore(installation: Installation): Promise<void> {
   const config = await bundledConfig(installation);
   if ((await checkArchiveLocation(installation, config)) === 'used')
-    throw refusal(`${config.archive?.settings.url} already holds a ledger, which may be newer than the source`, AFTER_LOSS);
+    throw usageError(
+      `a restore needs an unused archive.url, but ${config.archive?.settings.url} already holds a ledger, which may be newer than the source`,
+      AFTER_LOSS,
+    );
   if (isBootstrapped(installation) || (await installation.isActive(NODE_UNIT)))
     throw refusal(`the node is running, or ${DATA} belongs to a cluster`, `stop the node, and move the directory away: ${RESTORE_PAGE}`);
   // A restored node is not ready before this one has started, so a ready node belongs to another cluster.

@@ -237,7 +237,7 @@ step('after the loss of all disks, only a restore of the latest archive starts a
   await asOperator(`set -a; . ./s3.env; ledgerline backup save s3://ledgerline/production-2 --key-file site/secrets/archive.key`);
   for (const host of HOSTS) await loseDisk(host);
   assert.match((await shell.run('ssh n1 sudo systemctl start ledgerline', { exit: 1 })).err, /Assertion failed/);
-  assert.match((await shell.run('ssh n1 sudo sh stale/restore.sh left', { exit: 1 })).err, /already holds a ledger/);
+  assert.match((await shell.run('ssh n1 sudo sh stale/restore.sh left', { exit: 2 })).err, /already holds a ledger/);
   const { archive } = yamlIn(RESTORE);
   const restore = { from: archive.url, fenced: true };
   edit({ hosts: HOSTS, removed: [], archive: { ...archive, url: 's3://ledgerline/production-3' }, restore });

@@ -73,7 +73,6 @@ const refusedAfterWait = (error: RegExp, more: Partial<Outcome> = {}): Outcome =
 const released = (reason: string, outcome: Partial<Outcome>): Difference => ({ released: reason, outcome });
 
 const emptiesVolume = (outcome: Outcome) => released('a pod empties a volume that never served, because no operator can reach it', outcome);
-const ignoresDiscard = released('the installers accept such a value, and it confirms no loss', RESTORED);
 const checkedByInit = (error: RegExp) => released('deploy init refuses the site, before a bundle exists', { error });
 const checkedAsService = (error: RegExp) =>
   released("restore.sh first checks the location as install.sh does, with that script's code", { error });
@@ -240,8 +239,7 @@ function newArchives({ path, url, write, addSuccessor }: World): Case[] {
     {
       name: 'an archive.url that holds a ledger marks nothing',
       arrange: () => addSuccessor('next'),
-      expected: refused(/^USAGE: a restore needs an unused archive.url.*archive.json/),
-      differences: { bundles: checkedAsService(/^DEPLOY: .*already holds a ledger/) },
+      expected: refused(/^USAGE: a restore needs an unused archive.url.*(archive.json|already holds a ledger)/),
     },
     {
       name: 'the source as archive.url marks nothing',
@@ -333,7 +331,6 @@ function outdatedSources({ path, url, pay, copyArchive, setNotice }: World): Cas
       name: 'a malformed discard marks nothing',
       request: { discard: ['typo'] },
       expected: refused(/^USAGE: /),
-      differences: { bundles: ignoresDiscard, chart: ignoresDiscard },
     },
     {
       name: 'an overtaken backup marks nothing',
@@ -545,7 +542,6 @@ function drills({ path, url, write, addSuccessor, setNotice }: World): Case[] {
       expected: refused(/^USAGE: a restore needs an unused archive.url/),
       differences: {
         command: released('the command starts no node, so the operator can still change archive.url', DRILLED),
-        bundles: checkedAsService(/^DEPLOY: .*already holds a ledger/),
       },
     },
   ];
