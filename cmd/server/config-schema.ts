@@ -391,5 +391,5 @@ export const schema = z.strictObject({
   tracing: tracing.prefault({}).describe('The export of [spans](../operating/monitoring.md#tracing) for traced transactions.'),
   accounts: accounts
     .prefault({})
-    .describe('The settings of [accounts](../accounts.md). Use the same values on all nodes. Version 0.1.0 rejects this section.'),
+    .describe('The settings of [accounts](../accounts.md). Use the same values on all nodes.'),
 });

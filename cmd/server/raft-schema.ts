@@ -46,7 +46,7 @@ export const raftSchema = z
     preferredLeaders: z.array(nodeId, 'expected a list of node ids, e.g. [n1]').default([]).meta({
       title: 'list of node ids',
       description:
-        'The voters that [lead whenever they are fit and stable](../operating/regions.md#preferred-leaders). With `cluster.places`, list the names of pods. Versions before 0.7.0 reject this key.',
+        'The voters that [lead whenever they are fit and stable](../operating/regions.md#preferred-leaders). With `cluster.places`, list the names of pods.',
       defaultText: 'all voters',
     }),
   })
@@ -63,5 +63,5 @@ export const raftSchema = z
   })
   .optional()
   .describe(
-    'The [election timeouts](../operating/sizing.md#election-timeouts) and preferred leaders, for voters that are far apart. Use the same values on all nodes; different ones are safe. Version 0.1.0 rejects this section.',
+    'The [election timeouts](../operating/sizing.md#election-timeouts) and preferred leaders, for voters that are far apart. Use the same values on all nodes; different ones are safe.',
   );

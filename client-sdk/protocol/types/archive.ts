@@ -8,7 +8,7 @@ export interface ArchiveStatus {
   readonly offset: number | undefined;
   /**
    * The last offset that a restore from the archive would reach, or 0 if there is nothing to restore. `undefined` while
-   * the node does not know it, and from a node of version 0.2.0.
+   * the node does not know it.
    */
   readonly restorableOffset: number | undefined;
   /**

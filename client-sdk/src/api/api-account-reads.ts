@@ -373,8 +373,7 @@ export interface AccountTransactionsOptions extends CallOptions {
 /**
  * The read methods of `ledger.accounts()`. Reads are linearizable, and any node serves them. Each response is a
  * snapshot at one offset. For the iterables, `totals` and `tree`, `deadlineMs` limits the time without progress, not
- * the whole call. In an upgraded cluster, every read rejects with NOT_FINALIZED until `ledgerline upgrade finalize` has
- * run.
+ * the whole call.
  */
 export interface AccountReads {
   /** Returns the account, or `undefined` if it does not exist. */

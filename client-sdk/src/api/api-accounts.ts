@@ -46,7 +46,7 @@ export type AccountTransfer =
       readonly amount?: undefined;
     };
 
-/** A leg that draws from several accounts in order. It needs cluster format 5. */
+/** A leg that draws from several accounts in order. */
 export interface AccountSourcedLeg extends Omit<AccountLegInput, 'from' | 'force'> {
   /** Up to 16 distinct accounts. Each gives what is still needed, and is posted as an ordinary leg unless that is 0. */
   readonly sources: readonly AccountSource[];

@@ -10,6 +10,6 @@ export interface ActivityOptions extends CallOptions {
 
 /** The result of `activity()`. */
 export interface ClusterActivity {
-  /** The nodes that responded, ordered by id. Nodes before version 0.2.0 are absent. */
+  /** The nodes that responded, ordered by id. */
   readonly nodes: readonly NodeActivity[];
 }

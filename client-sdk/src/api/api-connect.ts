@@ -55,7 +55,7 @@ export interface ConnectOptions<Types extends PayloadTypes = NoTypes> extends Ca
   /** The credentials for a cluster with TLS. Default: plaintext connections. */
   readonly tls?: TlsOptions | undefined;
   /**
-   * Makes every call on behalf of another party, with at most its role. Nodes before version 0.2.0 ignore this option.
+   * Makes every call on behalf of another party, with at most its role.
    * Default: the client acts for itself.
    */
   readonly onBehalfOf?: OnBehalfOf | undefined;

@@ -92,7 +92,7 @@ export interface TailPage<Transaction = CommittedTransaction> {
   readonly offset: number;
   /**
    * The cursor from which to resume, for `TailOptions.after`. Store it atomically with the data that you derive from
-   * the transactions, even if there are none. `undefined` if the node runs a version before 0.1.0.
+   * the transactions, even if there are none.
    */
   readonly place?: string | undefined;
 }

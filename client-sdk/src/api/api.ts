@@ -137,7 +137,7 @@ export interface CommittedTransaction extends Partial<AccountEffects>, Partial<A
   /**
    * A cursor that identifies the transaction and the history before it, for `TailOptions.after`. Store it with the data
    * that you derive from the log. It has at most 100 characters of `[0-9a-z-]`, so it fits in a database column or a
-   * URL. `undefined` if the node runs a version before 0.1.0.
+   * URL.
    */
   readonly place?: string | undefined;
   /** The index of the Raft entry that contains the transaction. */
@@ -289,7 +289,7 @@ export interface NodeStatus {
   readonly digest: string;
   /** The storage status of the partition on this node. `undefined` if the node is unreachable. */
   readonly storage: StorageStatus | undefined;
-  /** The software version, such as `0.1.0`. Absent if the node is unreachable or runs a version before 0.1.0. */
+  /** The software version, such as `0.1.0`. Absent if the node is unreachable. */
   readonly version?: string;
   /**
    * True if other machines need a certificate to connect to this node, or cannot reach its ports. Absent if the node is
