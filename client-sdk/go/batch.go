@@ -8,7 +8,6 @@ import (
 	"context"
 	"fmt"
 	"net/http"
-	"strings"
 )
 
 const (
@@ -110,8 +109,9 @@ type batchResponse struct {
 // decodeResponse returns nil for a foreign response. A result without a receipt gets a partial one.
 func (c *batchSender) decodeResponse(keys []string, body []byte) *batchResponse {
 	return decode(body, func(r *batchResponse) bool {
-		for i := range r.Results {
-			if item := &r.Results[i]; c.omitsReceipts && item.Receipt == nil {
+		if c.omitsReceipts {
+			for i := range r.Results {
+				item := &r.Results[i]
 				item.Receipt = &Receipt{Partition: r.Partition, Key: Key{Name: item.Key}, Offset: item.Offset, Duplicate: item.Duplicate}
 			}
 		}
@@ -139,14 +139,11 @@ func (c *batchSender) postBatch(ctx context.Context, items func() []byte, accept
 	ctx, cancel := context.WithTimeout(ctx, c.config.Deadline)
 	defer cancel()
 	call := call{method: http.MethodPost, path: "/v1/transfer-batches", query: c.query(nil)}
+	options := ""
 	if c.omitsReceipts {
-		call.nextBody = func() []byte { return fmt.Appendf(nil, `{"transfers":[%s],"receipts":false}`, items()) }
-		if last := c.do(ctx, call, accept); last == nil || !strings.Contains(last.Message, `unknown field "receipts"`) {
-			return last
-		}
-		c.omitsReceipts = false // An older gateway. The same keys make it safe to continue with receipts.
+		options = `,"receipts":false`
 	}
-	call.nextBody = func() []byte { return fmt.Appendf(nil, `{"transfers":[%s]}`, items()) }
+	call.nextBody = func() []byte { return fmt.Appendf(nil, `{"transfers":[%s]%s}`, items(), options) }
 	return c.do(ctx, call, accept)
 }
 

@@ -58,11 +58,8 @@ export function checkAttempts(step: Step, attempts: readonly Attempt[]): void {
   const writes = attempts.filter(({ method }) => method !== 'GET');
   const texts = writes.map(({ method, url, headers, body }) => `${method} ${url} ${headers['idempotency-key']} ${body}`);
   if (step.method === 'transferMany') {
-    if (step.args?.receipts !== false) assert.doesNotMatch(texts.join(), NO_RECEIPTS);
-    else if (texts[0] !== undefined) assert.match(texts[0], NO_RECEIPTS);
-    // A client drops the field if an older gateway rejects it.
-    const batches = texts.map((text) => text.replace(NO_RECEIPTS, ''));
-    const sent = writes.filter((_, at) => batches[at] !== batches[at - 1]).flatMap(({ body }) => keysOf(JSON.parse(body)));
+    for (const text of texts) assert.equal(NO_RECEIPTS.test(text), step.args?.receipts === false, 'the field `receipts` is wrong');
+    const sent = writes.filter((_, at) => texts[at] !== texts[at - 1]).flatMap(({ body }) => keysOf(JSON.parse(body)));
     if (step.sentKeys !== undefined) checkPartialRetries(writes, step.sentKeys);
     else assert.deepEqual(sent, keysOf(step.args).slice(0, sent.length), 'batches must be sent in order, and repeated unchanged');
   } else assert.ok(new Set(texts).size <= (step.copies ?? 1), `the attempts differ:\n${texts.join('\n')}`);

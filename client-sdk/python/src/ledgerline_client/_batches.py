@@ -61,16 +61,10 @@ class Batches:
     def __iter__(self) -> Iterator[Attempts[None]]:
         blocker: Unsettled | None = None
         target = self._routes.target("transfer-batches", {})
-        omits_receipts = not self._receipts
         for batch in self._batches:
-            call = batch.call(target, omits_receipts=omits_receipts)
+            call = batch.call(target)
             attempts = Attempts(self._config, call, self._config.deadline)
             if blocker is None:
-                yield attempts
-            if omits_receipts and attempts.failure and 'unknown field "receipts"' in attempts.failure.detail:
-                # An older gateway. The same keys make it safe to continue with receipts.
-                omits_receipts, attempts.failure.retryable = False, True
-                attempts.call = batch.call(target, omits_receipts=False)
                 yield attempts
             if _are_commits(batch.outcomes):
                 self.results += batch.outcomes
@@ -101,11 +95,11 @@ class _Batch:
         self._pending: Sequence[int] = range(len(keys))
         """The indexes of the transfers in `_body`."""
 
-    def call(self, target: str, *, omits_receipts: bool) -> Call[None]:
+    def call(self, target: str) -> Call[None]:
         """Each attempt sends only the unsettled transfers, because duplicates count against a node's rate limit."""
 
         def body() -> bytes:
-            return self._body[:-1] + _NO_RECEIPTS if omits_receipts else self._body
+            return self._body if self._receipts else self._body[:-1] + _NO_RECEIPTS
 
         return Call("POST", target, self._routes.partition, self._record, body)
 
@@ -129,9 +123,8 @@ class _Batch:
                 raise ValueError("the result of another key")
             if result["ok"] is not True:
                 received.append(_failure(result["error"]))
-            elif self._receipts or "receipt" in result:
-                receipt = self._routes.receipt(result["receipt"], key)
-                received.append(receipt if self._receipts else TransferStatus(key, receipt.offset, receipt.duplicate))
+            elif self._receipts:
+                received.append(self._routes.receipt(result["receipt"], key))
             elif partition == self._routes.partition and type(result["offset"]) is int:
                 received.append(TransferStatus(result["key"], result["offset"], result["duplicate"]))
             else:

@@ -80,15 +80,9 @@ class Events:
         transaction = _decode_transaction(json.loads(fields[b"data"])) if b"data" in fields else None
         if fields.get(b"id"):
             self.place = fields[b"id"].decode()
-            self._resume_with({"after": self.place})
-        elif transaction:
-            # Older nodes report no place.
-            self._resume_with({"from": transaction.offset + 1})
+            self._query.update({"from": None, "since": None, "after": self.place})
+            self.attempts.reset()
         return transaction
-
-    def _resume_with(self, start: Fields) -> None:
-        self._query.update({"from": None, "after": None, "since": None, **start})
-        self.attempts.reset()
 
 
 def is_event_stream(response: httpx.Response) -> bool:

@@ -212,18 +212,11 @@ function withoutReceipts(step: Step): Step {
 }
 
 const BARE_BATCH = withoutReceipts({ ...BATCH, value: [PAID, PAID, DECLINED] });
-const OLDER_GATEWAY = problem(400, 'INVALID', {}, { detail: 'the body has the unknown field "receipts"' });
 const FOREIGN_RESULTS: readonly Fault[] = [
   { kind: 'patch', fields: { partition: 2 } },
   ...[0, 2].map((item) => ({ kind: 'patch', item, fields: { key: '@b' } }) as const),
   ...['key', 'offset'].map((name) => ({ kind: 'patch', item: 0, fields: { [name]: undefined } }) as const),
 ];
-
-/** It also runs against the last gateway that rejects `receipts`. */
-export const NO_RECEIPTS: Scenario = {
-  name: 'no-receipts-repeated',
-  steps: [BARE_BATCH, { ...BARE_BATCH, value: [{ value: { duplicate: true, legs: null } }, PAID, DECLINED] }],
-};
 
 export const WRITE_SCENARIOS: readonly Scenario[] = [
   ...WITH_RECEIPTS,
@@ -232,20 +225,9 @@ export const WRITE_SCENARIOS: readonly Scenario[] = [
     name: `no-receipts-${one.name}`,
     steps: one.steps.map(withoutReceipts),
   })),
-  NO_RECEIPTS,
+  {
+    name: 'no-receipts-repeated',
+    steps: [BARE_BATCH, { ...BARE_BATCH, value: [{ value: { duplicate: true, legs: null } }, PAID, DECLINED] }],
+  },
   { name: 'no-receipts-foreign-results', steps: [{ ...BARE_BATCH, faults: [...FOREIGN_RESULTS, { kind: 'pass' }] }] },
-  {
-    name: 'no-receipts-older-gateway-keeps-results',
-    steps: [
-      {
-        ...BARE_BATCH,
-        faults: [failedItem([1, 2], 503, 'UNAVAILABLE'), OLDER_GATEWAY, failedItem(0, 504, 'DEADLINE')],
-        sentKeys: [KEYS, ['@b', '@c'], ['@b', '@c'], ['@b']],
-      },
-    ],
-  },
-  {
-    name: 'no-receipts-falls-back-once',
-    steps: [{ ...BARE_BATCH, otherwise: OLDER_GATEWAY, attemptsMax: 2, value: Array(3).fill(UNSETTLED) }],
-  },
 ];

@@ -2,7 +2,6 @@ package ledgerline;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -28,7 +27,7 @@ final class Batch {
   private final List<String> keys;
   private final long partition;
   private final TransferResult[] results;
-  private Form form;
+  private final Form form;
 
   private Batch(List<String> keys, long partition, Form form) {
     this.form = form;
@@ -52,7 +51,6 @@ final class Batch {
       }
       var batch = new Batch(keys.subList(start, start + count), partition, form);
       var results = batch.send(transport, request, List.copyOf(transfers.subList(start, start + count)));
-      form = batch.form;
       isSettled = results.stream().allMatch(Batch::isSettled);
       all.addAll(results);
     }
@@ -75,7 +73,7 @@ final class Batch {
 
   private List<TransferResult> send(Transport transport, Request request, List<BatchTransfer> transfers) {
     try {
-      post(transport, request, transfers);
+      transport.call(() -> results[0] == null ? request : retry(transfers), transport.deadline, this::merge);
     } catch (Failure failure) {
       // The failure of a whole request settles no item, whatever its code.
       for (int i = 0; i < results.length; i++) {
@@ -84,19 +82,6 @@ final class Batch {
       }
     }
     return List.of(results);
-  }
-
-  private void post(Transport transport, Request request, List<BatchTransfer> transfers) throws Failure {
-    long startNanos = System.nanoTime();
-    try {
-      transport.call(() -> results[0] == null ? request : retry(transfers), transport.deadline, this::merge);
-    } catch (Failure failure) {
-      if (form == Form.RECEIPTS || !failure.getMessage().contains("unknown field \"receipts\"")) throw failure;
-      // An older gateway. The same keys make it safe to continue with receipts.
-      form = Form.RECEIPTS;
-      Duration remaining = transport.deadline.minusNanos(System.nanoTime() - startNanos);
-      transport.call(() -> retry(transfers), remaining, this::merge);
-    }
   }
 
   private IntStream unsettledIndexes() {
@@ -109,7 +94,7 @@ final class Batch {
 
   /** A result without a receipt gets a partial one, of which callers see only the {@link TransferStatus}. */
   private Receipt receiptOf(Item item, Response response) throws IOException {
-    if (form == Form.RECEIPTS || item.receipt != null) return item.receipt;
+    if (form == Form.RECEIPTS) return item.receipt;
     boolean isComplete = item.key != null && item.offset != null && item.duplicate != null;
     Json.expect(isComplete && response.partition != null, "a result for each transfer");
     Key key = Key.of(item.key);
