@@ -36,6 +36,9 @@
   <build>
     <resources>
       <resource>
+        <directory>src/main/resources</directory>
+      </resource>
+      <resource>
         <directory>.</directory>
         <targetPath>META-INF</targetPath>
         <includes>
@@ -56,6 +59,9 @@
           <compilerArgs>
             <arg>-Xlint:all</arg>
             <arg>-Werror</arg>
+            <!-- Otherwise javac would try to load DiscardedCopyCheck before it is compiled. -->
+            <arg>-processorpath</arg>
+            <arg>${project.build.sourceDirectory}</arg>
           </compilerArgs>
         </configuration>
       </plugin>

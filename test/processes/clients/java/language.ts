@@ -1,5 +1,6 @@
 // Builds and runs the Java client. Maven packages the jar; the driver is compiled with javac alone, which is cheaper.
-import { cp, readdir } from 'node:fs/promises';
+import assert from 'node:assert/strict';
+import { cp, readdir, readFile } from 'node:fs/promises';
 import { delimiter, join, resolve } from 'node:path';
 import { VERSION } from '../../../../rpc/version.ts';
 import { JACKSON_JARS, MAVEN_REPOSITORY, needs, POSTGRES_JAR } from '../../../support/prerequisites.ts';
@@ -42,6 +43,17 @@ async function installJar(source: string, project: string) {
   return { repository, jar: `${installed}.jar` };
 }
 
+/** With the jar on its class path, javac must reject exactly the marked lines. */
+async function checkDiscardedCopies(jar: string, output: string): Promise<void> {
+  const file = join(HERE, 'DiscardedCopies.java');
+  const marked = (await readFile(file, 'utf8')).split('\n').flatMap((line, at) => (line.endsWith('// rejected') ? [at + 1] : []));
+  await assert.rejects(javac(output, [...classPath(jar), file]), (error) => {
+    const found = [...String(error).matchAll(/\.java:(\d+): error: \w+ returns a copy/g)].map(([, line]) => Number(line));
+    assert.deepEqual(found, marked, String(error));
+    return true;
+  });
+}
+
 async function install(source: string, project: string): Promise<Project> {
   let installation: ReturnType<typeof installJar> | undefined;
   const installed = () => {
@@ -63,6 +75,7 @@ async function install(source: string, project: string): Promise<Project> {
     follower: () => program(join(source, 'examples'), 'Follower', QUICK),
     benchmark: () => program(HERE, 'Benchmark', FIXED_HEAP),
     async testWithLedger() {
+      await checkDiscardedCopies((await installed()).jar, join(project, 'discarded'));
       await cp(join(HERE, 'pom.xml'), join(project, 'pom.xml'));
       await cp(join(source, 'examples'), join(project, 'src/test/java'), { recursive: true });
       await maven(project, (await installed()).repository, `-Dledgerline.version=${VERSION}`, 'test');
