@@ -38,7 +38,9 @@ type StatementParams struct {
 	UntilOffset *int64    `query:"until"` // Instead of Until.
 	By          string    `query:"by"`    // "effectiveAt" selects and orders by value date.
 	NewestFirst bool      `query:"newestFirst"`
-	After       string    `query:"cursor"` // Continues after the line with this Cursor.
+	After       string    `query:"cursor"`   // Continues after the line with this Cursor.
+	WithData    bool      `query:"withData"` // Adds the data of the transaction to each line.
+	PageSize    int       `query:"limit"`    // The most lines in one request. Default and maximum: 1,000.
 }
 
 // TransactionsParams selects payments by Tags or Hold.
@@ -52,6 +54,7 @@ type TransactionsParams struct {
 	Declined    bool              `query:"declined"` // Includes declines.
 	NewestFirst bool              `query:"newestFirst"`
 	After       string            `query:"cursor"` // Continues after the transaction with this Cursor.
+	PageSize    int               `query:"limit"`  // As in StatementParams.
 }
 
 // MovementsParams selects a period of value dates. The other fields are those of [ListParams].
@@ -61,6 +64,7 @@ type MovementsParams struct {
 	Prefix     string    `query:"prefix"`
 	AsOf       time.Time `query:"asOf"`
 	AsOfOffset *int64    `query:"asOf"`
+	PageSize   int       `query:"limit"` // As in StatementParams.
 }
 
 // Get returns an account, or [ErrNotFound]. As in all methods, params can be nil.
@@ -137,7 +141,9 @@ type page[T any] struct {
 }
 
 func paginate[T any](ctx context.Context, c *Client, path string, query url.Values) iter.Seq2[*T, error] {
-	query.Set("limit", pageSize)
+	if !query.Has("limit") {
+		query.Set("limit", pageSize)
+	}
 	return func(yield func(*T, error) bool) {
 		query := maps.Clone(query)
 		for {

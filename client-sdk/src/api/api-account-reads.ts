@@ -130,8 +130,9 @@ export interface AccountStatementLine extends Pick<AccountAnnotations, 'effectiv
   /** The balance of the account right after the leg, in the order of the statement. */
   readonly balance: bigint;
   /**
-   * With `withData`: the data of the transaction, or the bytes of its payload. Empty if there is none, and absent if
-   * `key` is. A capture does not inherit the data of its hold.
+   * With `withData`: the data of the transaction, or the bytes of the payload of an account write. Empty if there is
+   * none, and absent if `key` is. A capture does not inherit the data of its hold. `begin` and `transact` store a
+   * payload as a record, which only the log has.
    */
   readonly data?: Uint8Array;
 }

@@ -58,7 +58,8 @@ export function checkAttempts(step: Step, attempts: readonly Attempt[]): void {
   const writes = attempts.filter(({ method }) => method !== 'GET');
   const texts = writes.map(({ method, url, headers, body }) => `${method} ${url} ${headers['idempotency-key']} ${body}`);
   if (step.method === 'transferMany') {
-    for (const text of texts) assert.equal(NO_RECEIPTS.test(text), step.args?.receipts === false, 'the field `receipts` is wrong');
+    if (step.args?.receipts !== false) assert.doesNotMatch(texts.join(), NO_RECEIPTS);
+    else for (const text of texts) assert.match(text, NO_RECEIPTS);
     const sent = writes.filter((_, at) => texts[at] !== texts[at - 1]).flatMap(({ body }) => keysOf(JSON.parse(body)));
     if (step.sentKeys !== undefined) checkPartialRetries(writes, step.sentKeys);
     else assert.deepEqual(sent, keysOf(step.args).slice(0, sent.length), 'batches must be sent in order, and repeated unchanged');

@@ -26,6 +26,12 @@ const NAMES: Readonly<Record<string, string>> = {
   DeltaRequest: 'NewDelta',
   LockRequest: 'NewLock',
 };
+const FIELD_NAMES: Readonly<Record<string, string>> = { final: 'isFinal', withData: 'data', limit: 'pageSize' };
+const PARAMETER_DOCS: Readonly<Record<string, string>> = {
+  cursor: 'Continues after the item with this `cursor`.',
+  limit: 'The most items in one request, from 1 to 1,000. It does not limit the list. Default: 1,000.',
+  withData: 'Adds the `data` of the transaction to each line. Default: false.',
+};
 const TYPES: Readonly<Record<Scalar | 'enum', string>> = {
   string: 'String',
   enum: 'String',
@@ -50,9 +56,9 @@ const STRINGS: FieldType = { kind: 'list', of: { kind: 'string' } };
 /** The types of query parameters. A parameter with two types gets two overloads. */
 const PARAMETERS: readonly (readonly [FieldType, string])[] = [
   [{ kind: 'string' }, 'prefix after hold cursor'],
-  [{ kind: 'boolean' }, 'newestFirst declined assets'],
+  [{ kind: 'boolean' }, 'newestFirst declined assets withData'],
   [{ kind: 'timeText' }, 'asOf effectiveBefore since until'],
-  [{ kind: 'integer' }, 'asOf from since until'],
+  [{ kind: 'integer' }, 'asOf from since until limit'],
   [{ kind: 'enum', values: ['effectiveAt'] }, 'by'],
   [{ kind: 'map', of: { kind: 'string' } }, 'tag'],
   [STRINGS, 'type lockPrefix account accountPrefix caller'],
@@ -74,14 +80,14 @@ function queryModel([name, operation, doc]: (typeof QUERIES)[number]): Model {
   );
   const shape: Record<string, { description?: string; type: string; unwrap?(): { description?: string } }> = Object(query).shape;
   const fields = Object.entries(shape).flatMap(([parameter, schema]) => {
-    const isRequired = schema.type !== 'optional';
+    const isRequired = schema.type !== 'optional' && parameter !== 'limit';
     const text = (schema.description ?? schema.unwrap?.().description ?? '').replace(
       / It can be repeated\.|, written as `NAME:VALUE`/g,
       '',
     );
     const isTimeOnly = isRequired || text.includes('milliseconds');
     if (parameter === 'cursor' && name === 'MovementQuery') return [];
-    const doc = parameter === 'cursor' ? 'Continues after the item with this `cursor`.' : text.replace(/ It is .*RFC 3339 time\./, '');
+    const doc = PARAMETER_DOCS[parameter] ?? text.replace(/ It is .*RFC 3339 time\./, '');
     return PARAMETERS.filter(([{ kind }, names]) => names.split(' ').includes(parameter) && !(isTimeOnly && kind === 'integer')).map(
       ([type]) => ({ name: parameter, doc, type, isRequired }),
     );
@@ -100,7 +106,7 @@ function typeName(type: FieldType): string {
 }
 
 function javaName({ name, type }: Field): string {
-  if (name === 'final') return 'isFinal';
+  if (Object.hasOwn(FIELD_NAMES, name)) return defined(FIELD_NAMES[name], name);
   if ('of' in type && /^(tag|type|header|account|caller|\w+Prefix)$/.test(name)) return name + (name.endsWith('x') ? 'es' : 's');
   return name.replace(/Base64$/, 'Bytes');
 }

@@ -16,12 +16,17 @@ class Accounts(Past, total=False):
     prefix: str | None
 
 
-class Movements(TypedDict, total=False):
+class Paged(TypedDict, total=False):
+    page_size: int | None
+    """The most items in one request. Default and maximum: 1,000."""
+
+
+class Movements(Paged, total=False):
     prefix: str | None
     as_of: int | datetime | None
 
 
-class Range(TypedDict, total=False):
+class Range(Paged, total=False):
     since: int | datetime | None
     """Inclusive."""
     until: int | datetime | None
@@ -34,6 +39,8 @@ class Range(TypedDict, total=False):
 class Statement(Range, total=False):
     by: Literal["effectiveAt"] | None
     """Orders by value date, which `since` and `until` then refer to."""
+    with_data: bool | None
+    """Adds the `data` of the transaction to each line."""
 
 
 class Search(Range, total=False):

@@ -38,7 +38,9 @@ _QUERY_NAMES = {
     "headers": "header",
     "lock_prefixes": "lockPrefix",
     "newest_first": "newestFirst",
+    "page_size": "limit",
     "types": "type",
+    "with_data": "withData",
 }
 
 
@@ -205,7 +207,7 @@ class Routes:
         start = query.pop("after", None)
         # A cursor does not store a long filter, so every page repeats the query.
         return lambda cursor: self._read(
-            resource, query | {"limit": _PAGE_ITEMS_MAX, "cursor": cursor or start}, decode
+            resource, {"limit": _PAGE_ITEMS_MAX, **query, "cursor": cursor or start}, decode
         )
 
 

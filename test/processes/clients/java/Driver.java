@@ -186,6 +186,12 @@ public final class Driver {
     return request;
   }
 
+  private static StatementQuery statementQuery(Args args) {
+    var query = StatementQuery.create().withNewestFirst(args.get("newestFirst", Boolean::valueOf));
+    if (args.json.has("withData")) query = invoke(query, "withData", args.json.get("withData").asBoolean());
+    return args.json.has("pageSize") ? invoke(query, "withPageSize", args.json.get("pageSize").asLong()) : query;
+  }
+
   private static <T> T withReplaces(T request, Args args) {
     if (!args.json.has("replaces")) return request;
     return invoke(request, "withReplaces", args.list("replaces", key -> key.json.asText()));
@@ -276,8 +282,7 @@ public final class Driver {
       case "totals" -> ledger.totals(AccountQuery.create().withPrefix(prefix));
       case "list" -> ledger.list(AccountQuery.create().withPrefix(prefix));
       case "holds" -> ledger.holds(id);
-      case "statement" ->
-          ledger.statement(id, StatementQuery.create().withNewestFirst(args.get("newestFirst", Boolean::valueOf)));
+      case "statement" -> ledger.statement(id, statementQuery(args));
       case "transactions" -> ledger.transactions(TransactionQuery.create().withTags(args.map("tags")));
       case "movements" -> ledger.movements(
           MovementQuery.of(args.get("since", Instant::parse), args.get("until", Instant::parse)).withPrefix(prefix));

@@ -17,6 +17,8 @@ const GET = { method: 'get', args: { id: '@shop' } };
 const SHOP = { id: '@shop', asset: 'EUR/2', balance: '0' };
 const STATEMENT = { method: 'statement', args: { id: '@shop' } };
 const KEYS = [{ key: '@1' }, { key: '@2' }, { key: '@3' }];
+const RENTS = Array.from({ length: 64 }, (_, at) => ({ key: `@${at}`, data: `Miete für ${at}` }));
+const PASS: Fault = { kind: 'pass' };
 const ONE_ITEM: Fault = { kind: 'pass', limit: 1 };
 const SHORT_PAGES: readonly Fault[] = [ONE_ITEM, { kind: 'empty-page' }, { kind: 'empty-page' }, ONE_ITEM];
 const PERIOD = { since: '2020-01-01T02:00:00+02:00', until: '2100-01-01T00:00:00Z' };
@@ -117,6 +119,17 @@ export const READ_SCENARIOS: readonly Scenario[] = [
           value: [{ closing: '-6' }, { closing: '0' }, { opening: '0', credits: '6' }],
         },
       ].map((step) => ({ ...step, faults: SHORT_PAGES })),
+    ],
+  },
+  {
+    name: 'statement-with-data',
+    steps: [
+      ...RENTS.map(({ key, data }) => ({ ...PAY, key, args: { ...LEG, data } })),
+      // On a slow machine, the gateway ends a page early.
+      { ...STATEMENT, args: { id: '@shop', withData: true }, attemptsMax: 2, value: RENTS },
+      { ...STATEMENT, args: { id: '@shop', withData: true, pageSize: 32 }, faults: [PASS, PASS], value: RENTS },
+      { ...STATEMENT, value: RENTS.map(() => ({ data: null })) },
+      { ...STATEMENT, args: { id: '@shop', pageSize: 1_001 }, error: { kind: FAILED, code: 'INVALID' } },
     ],
   },
   {

@@ -4,6 +4,7 @@ import { buffer } from 'node:stream/consumers';
 import { after, test } from 'node:test';
 import { type AccountStatementOptions, Ledgerline } from '@ledgerline/client';
 import { readXlsx } from 'hucre/xlsx';
+import { z } from 'zod';
 import { runCommandLine } from '../../../../cmd/cli/command-line.ts';
 import { memoryLedger } from '../../../../cmd/testkit/index.ts';
 import { collect, openUnlimited } from '../../../support/account-journal.ts';
@@ -46,6 +47,14 @@ test('`withData` adds the data of its own transaction to each line, in every ord
       assert.deepEqual(await collect(accounts.statement('ann', { ...order, withData })), withoutData);
   }
   assert.throws(() => accounts.statement('ann', { withData: 'yes' as never }), { code: 'INVALID' });
+});
+
+test('the payload of an account write is the data of its line', async () => {
+  await using typed = await Ledgerline.connect(memory.url, { types: { 'rent.v1': z.object({ memo: z.string() }) } });
+  await openUnlimited(accounts, ['typed']);
+  await typed.accounts().transfer({ key: 'typed', ...leg, to: 'typed', type: 'rent.v1', payload: { memo: 'Rent' } });
+  const [line] = await collect(accounts.statement('typed', { withData: true }));
+  assert.equal(String(line?.data), '{"memo":"Rent"}');
 });
 
 test('a scoped caller gets the data of exactly the lines whose key it may read', async () => {

@@ -332,7 +332,7 @@ public final class Ledgerline implements AutoCloseable {
 
   private <T> PagedIterable<T> pages(String path, Map<String, ?> query, Class<T> itemType) {
     var type = Json.MAPPER.getTypeFactory().constructParametricType(PagedIterable.Page.class, itemType);
-    var first = with(query, "limit", PAGE_ITEMS);
+    Map<String, ?> first = query.containsKey("limit") ? query : with(query, "limit", PAGE_ITEMS);
     return new PagedIterable<>(cursor -> read(path, cursor == null ? first : with(first, "cursor", cursor), body -> {
       PagedIterable.Page<T> page = Json.MAPPER.readValue(body, type);
       Json.expect(page != null && page.items() != null && !page.items().contains(null), "a page");

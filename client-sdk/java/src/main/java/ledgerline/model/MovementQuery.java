@@ -37,4 +37,14 @@ public final class MovementQuery extends Params {
   public MovementQuery withAsOf(long asOf) {
     return new MovementQuery(with("asOf", asOf));
   }
+
+  /** The most items in one request, from 1 to 1,000. It does not limit the list. Default: 1,000. */
+  public MovementQuery withPageSize(Long pageSize) {
+    return new MovementQuery(with("limit", pageSize));
+  }
+
+  /** The most items in one request, from 1 to 1,000. It does not limit the list. Default: 1,000. */
+  public MovementQuery withPageSize(long pageSize) {
+    return new MovementQuery(with("limit", pageSize));
+  }
 }

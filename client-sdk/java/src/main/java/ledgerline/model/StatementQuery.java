@@ -54,6 +54,16 @@ public final class StatementQuery extends Params {
     return new StatementQuery(with("newestFirst", newestFirst));
   }
 
+  /** The most items in one request, from 1 to 1,000. It does not limit the list. Default: 1,000. */
+  public StatementQuery withPageSize(Long pageSize) {
+    return new StatementQuery(with("limit", pageSize));
+  }
+
+  /** The most items in one request, from 1 to 1,000. It does not limit the list. Default: 1,000. */
+  public StatementQuery withPageSize(long pageSize) {
+    return new StatementQuery(with("limit", pageSize));
+  }
+
   /** Continues after the item with this {@code cursor}. */
   public StatementQuery withCursor(String cursor) {
     return new StatementQuery(with("cursor", cursor));
@@ -62,5 +72,10 @@ public final class StatementQuery extends Params {
   /** Orders by value date, which {@code since} and {@code until} then refer to. Default: log order. */
   public StatementQuery withBy(By by) {
     return new StatementQuery(with("by", by));
+  }
+
+  /** Adds the {@code data} of the transaction to each line. Default: false. */
+  public StatementQuery withData(Boolean data) {
+    return new StatementQuery(with("withData", data));
   }
 }

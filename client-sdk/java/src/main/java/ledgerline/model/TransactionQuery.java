@@ -59,6 +59,16 @@ public final class TransactionQuery extends Params {
     return new TransactionQuery(with("declined", declined));
   }
 
+  /** The most items in one request, from 1 to 1,000. It does not limit the list. Default: 1,000. */
+  public TransactionQuery withPageSize(Long pageSize) {
+    return new TransactionQuery(with("limit", pageSize));
+  }
+
+  /** The most items in one request, from 1 to 1,000. It does not limit the list. Default: 1,000. */
+  public TransactionQuery withPageSize(long pageSize) {
+    return new TransactionQuery(with("limit", pageSize));
+  }
+
   /** Continues after the item with this {@code cursor}. */
   public TransactionQuery withCursor(String cursor) {
     return new TransactionQuery(with("cursor", cursor));
