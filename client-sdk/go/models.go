@@ -1112,7 +1112,8 @@ type Decline struct {
 	// A reason that Reason cannot express, such as PERIOD_CLOSED.
 	ExactReason string `json:"exactReason"`
 
-	// The position of the failing leg, from 0.
+	// The position of the failure, from 0. Each leg counts once, and so does each other operation, such as a
+	// condition.
 	Leg int64 `json:"leg"`
 
 	// The account that caused the decline.
@@ -1279,7 +1280,8 @@ type DeclinedAttempt struct {
 	// The rule that would have been broken, such as INSUFFICIENT_FUNDS or PERIOD_CLOSED.
 	Reason string `json:"reason"`
 
-	// The position of the failing leg, from 0.
+	// The position of the failure, from 0. Each leg counts once, and so does each other operation, such as a
+	// condition.
 	Leg int64 `json:"leg"`
 
 	// The account that caused the decline.

@@ -27,6 +27,7 @@ import type {
   SubmitReceipt,
   TransactionInput,
 } from './api/api.ts';
+import type { AnnotationOptions } from './api/api-account-annotations.ts';
 import type { Accounts, AccountsOptions } from './api/api-accounts.ts';
 import type { ActivityOptions, ClusterActivity } from './api/api-activity.ts';
 import type { ConnectOptions } from './api/api-connect.ts';
@@ -260,8 +261,12 @@ export class Ledgerline<Types extends PayloadTypes = NoTypes> implements AsyncDi
     return view;
   }
 
+  /** Starts building a transaction whose type has a schema, from account operations and its `payload`. */
+  begin(options: TypedInput<Types> & AnnotationOptions & { readonly deltas?: undefined }): OpenTransaction;
   /** Starts building a transaction from deltas and account operations. Nothing is sent before `commit()`. */
-  begin(options: BeginOptions): OpenTransaction {
+  begin(options: BeginOptions): OpenTransaction;
+  begin(given: object): OpenTransaction {
+    const options = given as TransactionInput;
     try {
       this.#checkOpen();
       checkFieldNames('begin', checkTransactionRecord(options));

@@ -15,7 +15,7 @@ export const WOULD_STORE_REFUSAL = notRecorded('the function of `transact` has r
 
 /** It has no `decline`, which would tell a client that the key is consumed. */
 export function wouldDecline({ reason, leg, account }: Decline): AdmissionDecision {
-  return notRecorded(`the write would be declined (${reason}, leg ${leg}${account === '' ? '' : `, account ${quoted(account)}`})`);
+  return notRecorded(`the write would be declined (${reason}, position ${leg}${account === '' ? '' : `, account ${quoted(account)}`})`);
 }
 
 /** The refusal is not final, so it need not wait for the pending transactions on which it may depend. */

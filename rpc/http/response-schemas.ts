@@ -43,7 +43,9 @@ export const LockMode = wireEnum(LOCK_MODES).meta({
 const PUBLISHED_REASONS = DECLINE_REASONS.slice(0, DECLINE_REASONS.indexOf('ALREADY_REVERSED') + 1);
 const reason = z.string().describe('The rule that would have been broken, such as `INSUFFICIENT_FUNDS` or `PERIOD_CLOSED`.');
 const failingLeg = {
-  leg: integer.describe('The position of the failing leg, from 0.'),
+  leg: integer.describe(
+    'The position of the failure, from 0. Each leg counts once, and so does each other operation, such as a condition.',
+  ),
   account: z.string().optional().describe('The account that caused the decline.'),
 };
 const ATTEMPTED = 'Of the failing leg or hold, if it is known. Only a webhook has it, and the log with `declined=true`.';

@@ -83,7 +83,9 @@ export type AccountDeclineReason =
 export interface AccountDecline {
   /** The rule that the operation would have broken. */
   readonly reason: AccountDeclineReason;
-  /** The position of the failing leg, from 0, counted across all account operations of the transaction. */
+  /**
+   * The position of the failure, from 0. Each leg counts once, and so does each other operation, such as a condition.
+   */
   readonly leg: number;
   /**
    * The id of the account that caused the decline. `undefined` if the cause is a hold, the transaction to be

@@ -233,7 +233,8 @@ export class LedgerlineError extends Error {
   /** With DECLINED: the rule that the operation would have broken. */
   declare readonly reason?: AccountDeclineReason;
   /**
-   * With DECLINED: the position of the failing leg, from 0, counted across all account operations of the transaction.
+   * With DECLINED: the position of the failure, from 0. Each leg counts once, and so does each other operation, such as
+   * a condition.
    */
   declare readonly leg?: number;
   /**

@@ -103,14 +103,20 @@ const REASONS: Readonly<Record<AccountDeclineReason, Explain>> = {
 interface DeclineDetails extends Pick<ErrorDetails, 'key' | 'offset' | 'attempts'> {
   readonly partition: number;
   readonly duplicate: boolean;
+  /** The request is known to have only legs. Otherwise the `leg` of the decline also counts other operations. */
+  readonly hasOnlyLegs?: boolean;
 }
 
 /** A decline is committed under the key, so it resolves all earlier attempts: its outcome is always `none`. */
-export function declinedError(declined: AccountDecline, { partition, ...details }: DeclineDetails): LedgerlineError {
+export function declinedError(declined: AccountDecline, { partition, hasOnlyLegs, ...details }: DeclineDetails): LedgerlineError {
   const { reason, leg, account } = declined;
   const [message, advice] = REASONS[reason](JSON.stringify(account ?? ''), partition);
   const hint = `${advice}. No money moved. Every retry under this key is declined again, so ${NEW_ATTEMPT}`;
-  return new LedgerlineError('DECLINED', `${message} (${reason}, leg ${leg})`, { ...details, declined, hint });
+  return new LedgerlineError('DECLINED', `${message} (${reason}, ${hasOnlyLegs ? 'leg' : 'position'} ${leg})`, {
+    ...details,
+    declined,
+    hint,
+  });
 }
 
 /** The error for a request whose key was already used by a different request that was declined. */

@@ -2,7 +2,7 @@
 
 import { DELTAS_MAX } from '../../protocol/deltas.ts';
 import type { WireAccountOperation } from '../../protocol/messages-accounts.ts';
-import type { CallOptions, DeltaInput, LockMode, SubmitReceipt, TransactionInput } from '../api/api.ts';
+import type { CallOptions, DeltaInput, LockMode, RetryInput, SubmitReceipt, TransactionInput } from '../api/api.ts';
 import type { AnnotationOptions } from '../api/api-account-annotations.ts';
 import type {
   AccountAdjust,
@@ -24,14 +24,17 @@ import { checkDeltas } from '../input/transaction-input.ts';
 import { copyJson } from '../payload/json.ts';
 import { openOperations, singleOperation, transferOperations } from './account-input.ts';
 
-/** The options of `ledger.begin()`: all fields of a transaction except its content, and its tags and value date. */
-export type BeginOptions = Omit<TransactionInput, 'data' | 'deltas'> & AnnotationOptions;
+/**
+ * The options of `ledger.begin()`: the fields of a transaction except `deltas`, and its tags and value date. `data`
+ * cannot be combined with `put`, `delete` or `log`.
+ */
+export type BeginOptions = Omit<TransactionInput | RetryInput, 'deltas'> & AnnotationOptions;
 
 /** The client functionality that a transaction uses. */
 interface TransactionCalls {
-  submit(input: TransactionInput, options: CallOptions | undefined): Promise<SubmitReceipt>;
+  submit(input: TransactionInput | RetryInput, options: CallOptions | undefined): Promise<SubmitReceipt>;
   /** See `Submits.unsent`. */
-  unsent(error: unknown, input: BeginOptions): unknown;
+  unsent(error: unknown, input: TransactionInput | RetryInput): unknown;
 }
 
 /**
@@ -39,7 +42,7 @@ interface TransactionCalls {
  * arguments.
  */
 export class OpenTransaction implements AccountOperations, AsyncDisposable {
-  readonly #input: BeginOptions;
+  readonly #input: TransactionInput | RetryInput;
   readonly #calls: TransactionCalls;
   readonly #deltas: DeltaInput[] = [];
   readonly #locks: { readonly mode: LockMode; readonly name: string | Uint8Array }[];
@@ -48,7 +51,7 @@ export class OpenTransaction implements AccountOperations, AsyncDisposable {
 
   constructor(input: BeginOptions, calls: TransactionCalls) {
     const fields = {
-      ...copyInput(input),
+      ...copyInput(input as TransactionInput | RetryInput),
       payload: copyJson(Reflect.get(input, 'payload')),
       [ANNOTATIONS]: checkAnnotations(input, 'begin'),
     };

@@ -1,6 +1,6 @@
 // `ledgerline accounts transaction` and `ledgerline accounts transactions`.
 
-import type { AccountTransaction } from '@ledgerline/client';
+import { type AccountHoldChange, type Accounts, type AccountTransaction, LedgerlineError } from '@ledgerline/client';
 import { type TimeZone, timeText } from '../../../rpc/formats/time-zone.ts';
 import { accountTransactionFields, dataText, jsonText, keyText } from '../../../rpc/formats/transaction-json.ts';
 import { CommandError, EXIT, type ExitCode } from '../../shared/exit.ts';
@@ -11,7 +11,7 @@ import type { CommandContext } from '../common/context.ts';
 import type { ArgumentsOf } from '../common/declaration.ts';
 import { parseTags } from '../common/flags.ts';
 import { maybeReadProgress } from '../common/progress.ts';
-import { accountRows, annotationRows, HIDDEN, reversibleRows, summaryPhrases } from '../common/transaction-text.ts';
+import { accountRows, annotationRows, HIDDEN, moneyText, reversibleRows, summaryPhrases } from '../common/transaction-text.ts';
 import type { TRANSACTION, TRANSACTIONS } from './account-commands.ts';
 import { parseRange } from './arguments.ts';
 import { type AccountsContext, withAccounts } from './connection.ts';
@@ -40,6 +40,38 @@ async function withDeclinedAsset(transaction: AccountTransaction, { assets, rend
   return asset === undefined ? transaction : { ...transaction, assets: { [from]: asset } };
 }
 
+/** The present state of a hold. `undefined` if the caller may not read it. */
+async function holdNow(
+  accounts: Accounts,
+  { id }: AccountHoldChange,
+  { asset, signal }: { readonly asset: string | undefined; readonly signal: AbortSignal },
+): Promise<string | undefined> {
+  try {
+    const hold = await accounts.getHold(id, { signal });
+    if (hold === undefined) return undefined;
+    const reserved = hold.state === 'open' ? [`${moneyText(hold.amount, asset)} reserved`] : [];
+    const captured = hold.captured === undefined ? [] : [`${moneyText(hold.captured, asset)} captured`];
+    return `${id} ${hold.state}: ${[...reserved, ...captured].join(', ')}`;
+  } catch (error) {
+    if (LedgerlineError.is(error) && error.code === 'COMPACTED') return `${id} has ended`;
+    if (LedgerlineError.is(error) && error.code === 'FORBIDDEN') return undefined;
+    throw error;
+  }
+}
+
+/** A row for each hold that the transaction left open. JSON has only what the transaction did. */
+async function presentHoldRows(found: AccountTransaction, { ledger, accounts, render, signal }: AccountsContext) {
+  if (render.format !== 'table') return [];
+  const reader = found.partition === undefined ? accounts : ledger.accounts({ partition: found.partition });
+  const rows: (readonly [string, string])[] = [];
+  for (const hold of new Map(found.holds.map((change) => [change.id, change])).values()) {
+    if (hold.id === undefined || hold.state !== 'open') continue;
+    const text = await holdNow(reader, hold, { asset: found.assets[hold.from], signal });
+    if (text !== undefined) rows.push(['hold now', text]);
+  }
+  return rows;
+}
+
 export async function runTransaction(args: ArgumentsOf<typeof TRANSACTION>, context: CommandContext): Promise<ExitCode> {
   const key = parseKey(args.key, args);
   return withAccounts(args, context, async (client) => {
@@ -59,6 +91,7 @@ export async function runTransaction(args: ArgumentsOf<typeof TRANSACTION>, cont
       ...(found.partition === undefined ? [] : [['partition', String(found.partition)] as const]),
       ['data', dataText(found.data)] as const,
       ...accountRows(await withDeclinedAsset(found, client), timeZone),
+      ...(await presentHoldRows(found, client)),
       ...reversibleRows(found),
       ...annotationRows(found, timeZone),
     ];

@@ -107,7 +107,7 @@ export function accountRows(transaction: Described, timeZone?: TimeZone): Row[] 
   if (declined !== undefined) {
     const { reason, leg, account, from, to, amount }: Partial<AccountTransaction['declined']> = declined;
     const attempted = from === undefined || amount === undefined ? [] : [` (${from}`, ` -> ${to}`, ` ${money(amount, from)})`];
-    return [['declined', [`${reason} at leg ${leg}${account === undefined ? '' : `, account ${account}`}`, ...attempted]]];
+    return [['declined', [`${reason} at position ${leg}${account === undefined ? '' : `, account ${account}`}`, ...attempted]]];
   }
   return [
     ...created.map((id): Row => ['opened', id]),
@@ -145,9 +145,16 @@ export function annotationRows(transaction: Described, timeZone?: TimeZone): Row
   return rows;
 }
 
+/** What a transaction did to a hold. One that it left open may have ended since, so that state is not named. */
 function holdText({ id = HIDDEN, from, to, state, expiresAt }: AccountHoldChange, money: string, timeZone?: TimeZone): Phrase {
   const expiry = state === 'open' && expiresAt !== undefined ? ` until ${timeText(expiresAt, timeZone)}` : '';
-  return [`${id} ${state}:`, ` ${from}`, ` -> ${to}`, ` ${money} ${state === 'open' ? 'reserved' : 'freed'}`, expiry];
+  return [
+    state === 'open' ? `${id}:` : `${id} ${state}:`,
+    ` ${from}`,
+    ` -> ${to}`,
+    ` ${money} ${state === 'open' ? 'reserved' : 'freed'}`,
+    expiry,
+  ];
 }
 
 /** The account effects without the balances, then the annotations, and then `content`. */

@@ -93,7 +93,7 @@ test('the log tools read a log with accounts', async () => {
   const dump = await succeeds('log', 'dump', data, '--live', '--payload');
   assert.match(dump, /ledgerline\.account\.transfer {2}leg early:alice -> early:shop 40 units/);
   assert.match(dump, /hold late:expired expired: late:alice -> late:shop 7 units freed/);
-  assert.match(dump, /ledgerline\.void {2}declined INSUFFICIENT_FUNDS at leg 0, account early:alice/);
+  assert.match(dump, /ledgerline\.void {2}declined INSUFFICIENT_FUNDS at position 0, account early:alice/);
   const frames = (await succeeds('log', 'dump', data, '--live', '--payload', '-o', 'ndjson')).trim().split('\n');
   const transactions = frames.flatMap((line) => JSON.parse(line).transactions ?? []);
   const deposit = transactions.find(({ key }) => key === 'early:deposit');

@@ -369,7 +369,8 @@ class Decline:
     exact_reason: str | None
     """A reason that `reason` cannot express, such as `PERIOD_CLOSED`."""
     leg: int
-    """The position of the failing leg, from 0."""
+    """The position of the failure, from 0. Each leg counts once, and so does each other operation, such as a
+    condition."""
     account: str | None
     """The account that caused the decline."""
     from_: str | None
@@ -564,7 +565,8 @@ class DeclinedAttempt:
     reason: str
     """The rule that would have been broken, such as `INSUFFICIENT_FUNDS` or `PERIOD_CLOSED`."""
     leg: int
-    """The position of the failing leg, from 0."""
+    """The position of the failure, from 0. Each leg counts once, and so does each other operation, such as a
+    condition."""
     account: str | None
     """The account that caused the decline."""
     from_: str | None

@@ -227,6 +227,6 @@ test('get and receipt verify print legs, holds and declines', async (context) =>
   assert.match(order.text, /^ {2}leg +alice -> shop 1234 units\n.*\n {2}balance alice \d+ units$/m);
   assert.equal(order.json.legs[0].amount, '1234');
   const decline = await verify(AT.decline);
-  assert.match(decline.text, /declined INSUFFICIENT_FUNDS at leg 0, account café\n {2}This is a void/);
+  assert.match(decline.text, /declined INSUFFICIENT_FUNDS at position 0, account café\n {2}This is a void/);
   assert.deepEqual([decline.json.legs, decline.json.declined], [[], { reason: 'INSUFFICIENT_FUNDS', leg: 0, account: 'café' }]);
 });

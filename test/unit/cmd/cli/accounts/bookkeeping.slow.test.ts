@@ -26,7 +26,7 @@ test('the exit status of `accounts transaction` distinguishes paid, declined, vo
     const unused = await run(`accounts transaction ${line} -o json`);
     assert.deepEqual([unused.code, unused.out, JSON.parse(unused.err).error.code], [7, '', 'NOT_FOUND']);
   }
-  assert.match((await run('accounts transaction declined')).out, /declined +INSUFFICIENT_FUNDS at leg 0.*alice -> shop/);
+  assert.match((await run('accounts transaction declined')).out, /declined +INSUFFICIENT_FUNDS at position 0.*alice -> shop/);
   const { key } = await json('accounts open carol --asset EUR/2');
   assert.equal((await json(`accounts transaction --generated ${key.generated}`)).changed[0].id, 'carol');
 

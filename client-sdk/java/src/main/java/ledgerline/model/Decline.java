@@ -8,7 +8,8 @@ import java.math.BigInteger;
  * The rule that an account operation would have broken. No money moved.
  * @param reason {@code LIMIT_EXCEEDED} if {@code exactReason} is present.
  * @param exactReason A reason that {@code reason} cannot express, such as {@code PERIOD_CLOSED}.
- * @param leg The position of the failing leg, from 0.
+ * @param leg The position of the failure, from 0. Each leg counts once, and so does each other operation, such as a
+ * condition.
  * @param account The account that caused the decline.
  * @param from Of the failing leg or hold, if it is known. Only a webhook has it, and the log with {@code
  * declined=true}.

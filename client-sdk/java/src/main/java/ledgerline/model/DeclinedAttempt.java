@@ -7,7 +7,8 @@ import java.math.BigInteger;
 /**
  * Why a transaction was declined, with its failing leg or hold if that is known.
  * @param reason The rule that would have been broken, such as {@code INSUFFICIENT_FUNDS} or {@code PERIOD_CLOSED}.
- * @param leg The position of the failing leg, from 0.
+ * @param leg The position of the failure, from 0. Each leg counts once, and so does each other operation, such as a
+ * condition.
  * @param account The account that caused the decline.
  * @param amount An integer in the smallest unit of the asset.
  */
