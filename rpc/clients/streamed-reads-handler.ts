@@ -18,7 +18,7 @@ import { roleRefusal } from '../role-refusal.ts';
 import { NODES_ONLY } from '../roles.ts';
 import { safeText } from '../safe-status.ts';
 import { reportStreamedRead } from './bulk-reads.ts';
-import { type CallFailure, failureOf, statusOf } from './call-failure.ts';
+import { CallFailure, failureOf, statusOf } from './call-failure.ts';
 import type { ReadingCall } from './call-reads.ts';
 import { contextOf, type IdentifiedCall } from './caller.ts';
 import { CLIENT_ROLES } from './client-roles.ts';
@@ -107,12 +107,19 @@ export class StreamedReadsHandler {
       const { reads, cancelled } = decodeReadsRequest(bytes);
       for (const read of reads) if (!this.#open.has(read.id)) void this.#read(read);
       for (const id of cancelled) this.#open.get(id)?.end();
-      if (this.#open.size >= STREAMED_READS_MAX) this.#stream.pause();
+      if (this.#open.size >= STREAMED_READS_MAX) this.#handleFull();
     } catch (cause) {
       const failure = failureOf(cause);
       this.#options.failed(failure);
       this.fail(failure);
     }
+  }
+
+  /** The handlers of cancelled reads may hang on one partition, which must not block the reads of the others. */
+  #handleFull(): void {
+    const cancelled = [...this.#open.values()].filter((call) => call.cancelled).length;
+    if (2 * cancelled < this.#open.size) this.#stream.pause();
+    else this.fail(new CallFailure('OVERLOADED', 'the stream is full of cancelled reads: repeat the open ones as calls'));
   }
 
   /** Never rejects. */

@@ -185,6 +185,28 @@ test('a read that times out or is aborted leaves the others on the stream', asyn
   assert.deepEqual(calls, ['Lookup', 'Reads']);
 });
 
+test('cancelled reads whose handlers hang do not block the other reads of their connection', async (t) => {
+  const world = await worldOf(t);
+  let started = 0;
+  world.partition.committedOffset = () => new Promise(() => started++);
+  const stall = stallLookups(world);
+  const { connection, both } = connect(t, world);
+  // The second keeps the stream open, and is the first of the reads that fill it.
+  const waiting = both('lookup', lookupOf());
+  const request = sdk.encodeCommittedOffsetRequest({ hello: HELLO, partition: 1 });
+  while (started < sdk.STREAMED_READS_MAX - 1) {
+    const aborting = new AbortController();
+    const before = started;
+    const read = connection.unary('committedOffset', request, { ...OPTIONS, signal: aborting.signal }).catch(failureFields);
+    await until(() => started > before);
+    aborting.abort();
+    await read;
+  }
+  assert.ok(Buffer.isBuffer(await connection.unary('readState', stateRead(1), { timeoutMs: 10_000 }).catch(failureFields)));
+  stall.release();
+  assert.ok((await waiting).every(Buffer.isBuffer));
+});
+
 test('a node without the stream gets calls, and is asked only once', async (t) => {
   const server = new Server();
   const lookup: handleUnaryCall<Buffer, Buffer> = ({ request }, respond) => respond(null, request);
