@@ -220,7 +220,7 @@ function Details({ transaction }: Props) {
       </Fact>
       {declined !== undefined && (
         <Fact name="Reason">
-          <code>{declined.exactReason ?? declined.reason}</code>, leg {declined.leg}
+          <code>{declined.exactReason ?? declined.reason}</code>, position {declined.leg}
         </Fact>
       )}
       <Fact name="Offset">
