@@ -92,6 +92,20 @@ test('a row that was imported as Windows-1252 is not sent again in its true enco
   }
 });
 
+test('a file in UTF-8 pays once, whether or not --encoding misnames it', async () => {
+  const content = 'id;from;to;amount\nMüller;bank;shop;20,00\n';
+  const misnamed = '--transfers --encoding windows-1252';
+  for (const runs of [
+    ['--transfers', misnamed],
+    ['--transfers', '--transfers --encoding windows-1250'],
+    [misnamed, '--transfers'],
+  ]) {
+    const { imports, balance } = stubBooks();
+    for (const flags of runs) await imports(flags, content);
+    assert.equal(balance('shop'), 2_000n, runs.join(', then '));
+  }
+});
+
 test('a row whose Windows-1252 key paid nothing is a bad line, and not a duplicate', async () => {
   const { refuses, voids } = stubBooks();
   voids.add('Kuèera');
