@@ -186,3 +186,8 @@ function encoded(text: string, reserved: RegExp): string {
   const percent = (character: string): string => Buffer.from(character).toString('hex').toUpperCase().replace(/../g, '%$&');
   return text.replace(/%(?=[\dA-F]{2})|[\p{Cc}\p{Bidi_Control}]|[^\S ]|^ | (?= |$)/gu, percent).replace(reserved, percent);
 }
+
+/** The text that a field of an exported journal stands for. */
+export function journalText(field: string): string {
+  return field.replace(/(?:%[\dA-F]{2})+/g, (bytes) => Buffer.from(bytes.replaceAll('%', ''), 'hex').toString());
+}

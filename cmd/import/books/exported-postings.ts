@@ -24,9 +24,12 @@ export function exportedFields(
   record: ImportRecord,
   originalIds: readonly string[],
   file: RowFile,
-): Pick<FileTransfer, 'reverses' | 'originalKeys' | 'losses'> {
+): Pick<FileTransfer, 'reverses' | 'originalKeys' | 'losses' | 'heading'> {
   const row: Row = Object(record.value);
-  if (file.origin === 'hledger') return String(row.description).startsWith(REVERSAL_TYPE) ? { losses: [UNLINKED_REVERSAL] } : {};
+  if (file.origin === 'hledger') {
+    const heading = { code: String(row.code ?? ''), description: String(row.description ?? '') };
+    return { heading, losses: heading.description.startsWith(REVERSAL_TYPE) ? [UNLINKED_REVERSAL] : [] };
+  }
   const isExported = isExportedRow(record);
   if (!isExported && originalIds.length === 0) return {};
   const losses = isExported ? lossesOf(row, file) : [];

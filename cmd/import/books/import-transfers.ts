@@ -6,6 +6,7 @@ import { CommandError, EXIT } from '../../shared/exit.ts';
 import type { BadLine } from '../formats/import-records.ts';
 import { AbsentIds } from '../records/absent-ids.ts';
 import type { ImportClient } from '../records/import-client.ts';
+import { repeatsExported } from './exported-journal.ts';
 import { isScoped } from './grant-probe.ts';
 import { openAccounts, probeAccounts } from './import-accounts.ts';
 import { checkFirstUses, missingAccounts, withNeededOverdrafts } from './missing-accounts.ts';
@@ -23,6 +24,7 @@ import { type CheckedFile, noTotals, probeTransfers, TransferSender, withTotals 
 const READS_MAX = 64;
 const POSITION_HINT =
   'nothing was sent: move new entries to the end of the journal, and correct an imported entry with a new one. A rerun needs the same --time-zone or LEDGERLINE_TIME_ZONE. Pass another --key-prefix only for another journal, because it posts every entry again';
+const EXPORTED_HINT = 'nothing was sent: remove the entries that came from `accounts export`, because importing them would post them again';
 
 /** Throws a `CommandError` if the file cannot be imported. */
 export async function checkTransfers(file: RowFile, settings: RowSettings, client: ImportClient): Promise<CheckedFile> {
@@ -45,7 +47,7 @@ export async function checkTransfers(file: RowFile, settings: RowSettings, clien
     await probeAccounts(missing, file, client.signal);
     await probeTransfers(checkedRows(file, pass), file, options);
   }
-  if (file.origin === 'hledger' && file.keyFields[0]?.name === 'txnidx') await checkPositions(file, checkedRows(file, pass), client.signal);
+  if (file.origin === 'hledger' && file.keyFields[0]?.name === 'txnidx') await checkPositions(file, checkedRows(file, pass), client);
   if (missing.length > 0 && !file.skipBad) await checkFirstUses(missing, checkedRows(file, pass), { file, signal: client.signal });
   const declinedRefunds =
     settings.isDryRun && reversed.hasReversals ? await previewRefunds(checkedRows(file, pass), { file, reversed, predicted, client }) : 0;
@@ -81,13 +83,20 @@ async function* withoutAbsentIds(pages: AsyncIterable<Page>, ids: AbsentIds): As
 /**
  * Throws a `CommandError` if the id of an entry is committed with other legs or another date. The id of an hledger
  * entry is its position in the journal. An inserted entry gives the last one an unused id, under which it would be
- * posted again, so the used ids are compared with the log before anything is sent.
+ * posted again, so the used ids are compared with the log before anything is sent. Also throws at an entry
+ * that the ledger has under its code.
  */
-async function checkPositions(file: RowFile, entries: AsyncIterable<readonly FileTransfer[]>, signal: AbortSignal): Promise<void> {
+async function checkPositions(file: RowFile, entries: AsyncIterable<readonly FileTransfer[]>, client: ImportClient): Promise<void> {
   for await (const items of entries) {
     for (let at = 0; at < items.length; at += READS_MAX) {
       const page = items.slice(at, at + READS_MAX);
-      const conflicts = await Promise.all(page.map((entry) => isConflict(entry, file, signal)));
+      const repeats = await Promise.all(page.map((entry) => repeatsExported(entry, file, client)));
+      const repeated = page[repeats.indexOf(true)];
+      if (repeated !== undefined) {
+        const message = `${file.name}: line ${repeated.line}: the ledger already has this entry, as '${repeated.heading?.code}'`;
+        throw new CommandError(message, { exit: EXIT.conflict, code: 'KEY_REUSED', hint: EXPORTED_HINT });
+      }
+      const conflicts = await Promise.all(page.map((entry) => isConflict(entry, file, client.signal)));
       const entry = page[conflicts.indexOf(true)];
       if (entry === undefined) continue;
       const message = `${file.name}: line ${entry.line}: another entry was imported as '${entry.key}'`;

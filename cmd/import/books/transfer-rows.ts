@@ -40,6 +40,8 @@ export interface FileTransfer extends ValidRow {
   /** One for each of those ids. Absent if the keys come from another column than `id`. */
   readonly originalKeys?: readonly string[];
   readonly links?: RefundLinks | undefined;
+  /** The first line of an entry of hledger. */
+  readonly heading?: { readonly code: string; readonly description: string };
   /** An account that does not exist, if any. Such a transfer is not sent, so its id stays unused. */
   readonly unknownAccount: string | undefined;
 }

@@ -126,6 +126,42 @@ test('an entry inserted into an imported hledger journal stops the import before
   assert.deepEqual([committed, duplicates], [1, 3]);
 });
 
+test('a journal that the ledger has exported is refused, although its positions are unused keys', async (context) => {
+  const { file, run, json, offset, accounts } = await openBooks(context);
+  const effectiveAt = new Date('2020-01-30T23:30:00Z');
+  for (const key of ['pay)1', Uint8Array.of(0xff)])
+    await accounts.transfer({ key, type: 'top;up', from: 'bank', to: 'alice', amount: 500n, effectiveAt });
+  // The columns of `hledger print -O csv`.
+  const printed = (code: string, description: string, amount = 5, day = '2020-01-30') => {
+    const head = `1,${day},${code},${description}`;
+    return `txnidx,date,code,description,account,amount,commodity\n${head},bank,${-amount},EUR\n${head},alice,${amount},EUR\n`;
+  };
+  const before = await offset();
+  const exports = [
+    printed('pay%291', 'top%3Bup'),
+    printed('base64 /w==', 'top%3Bup'),
+    // With `--signs debit-positive`, in another time zone.
+    printed('pay%291', 'top%3Bup | note', -5, '2020-01-31'),
+  ];
+  for (const content of exports) {
+    for (const flag of ['--skip-bad', '--key-prefix books:', '--dry-run']) {
+      const { code, err } = await run(`import --postings ${flag}`, await file(content));
+      assert.deepEqual([code, await offset()], [5, before], err);
+      assert.match(err, /line 2: the ledger already has this entry, as '(pay|base64)/);
+    }
+  }
+  const others = [
+    printed('pay%292', 'top%3Bup'),
+    printed('pay%291', 'rent'),
+    printed('pay%291', 'top%3Bup', 6),
+    printed('pay%291', 'top%3Bup', 5, '2020-02-28'),
+  ];
+  for (const [at, content] of others.entries())
+    assert.equal((await json(`import --postings --key-prefix ${at}:`, await file(content))).committed, 1);
+  // An entry whose position is used has been imported before, and is a duplicate.
+  assert.equal((await json('import --postings --key-prefix 0:', await file(printed('pay%291', 'top%3Bup')))).duplicates, 1);
+});
+
 test('a rerun with other flags is told to restore them, and that a new prefix would post every row again', async (context) => {
   const { file, run, out } = await openBooks(context);
   const path = await file(HEADER + DEPOSIT);
