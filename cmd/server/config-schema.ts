@@ -389,7 +389,5 @@ export const schema = z.strictObject({
     ),
   metrics: metrics.prefault({}).describe('The HTTP port for [metrics and health probes](../operating/monitoring.md#metrics).'),
   tracing: tracing.prefault({}).describe('The export of [spans](../operating/monitoring.md#tracing) for traced transactions.'),
-  accounts: accounts
-    .prefault({})
-    .describe('The settings of [accounts](../accounts.md). Use the same values on all nodes.'),
+  accounts: accounts.prefault({}).describe('The settings of [accounts](../accounts.md). Use the same values on all nodes.'),
 });

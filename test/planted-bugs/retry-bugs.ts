@@ -1,8 +1,7 @@
 // Bugs that remove a rule by which this build recognizes a request that an earlier release stored.
 import type { Bug } from './bug.ts';
 
-const testOf = (commit: string): string =>
-  `processes/upgrade/stored-requests: no request that ${commit} stored pays again, on any leader`;
+const testOf = (commit: string): string => `processes/upgrade/stored-requests: no request that ${commit} stored pays again, on any leader`;
 
 export const RETRY_BUGS = {
   'padded-import-key-forgotten': {
