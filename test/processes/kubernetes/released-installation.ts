@@ -36,8 +36,10 @@ export async function checkInstallation(
   const secret = `whsec_${randomBytes(32).toString('base64')}`;
   await ns.setSecret('feeds', { url: postgres.url.replace(/\?.*/, ''), secret });
   const orders = { to: receiver.url, from: 'now', secret: 'feeds', databaseSecret: 'feeds', args: ['--allow-http'] };
-  const webhooks = { orders, sellers: { ...orders, args: [...orders.args, '--account', 'sellers:*'] } };
-  await ns.writeValues({ image: released, archive, gateway: { replicas: 1 }, clients: { shop: { role: 'reader' } }, webhooks });
+  const webhooks = { orders, mistyped: { ...orders, args: [...orders.args, '--type=transaction.committed'] } };
+  // At a higher strict level, that release refuses the filter itself.
+  const feeds = { webhooks, strictLevel: 1 };
+  await ns.writeValues({ image: released, archive, gateway: { replicas: 1 }, clients: { shop: { role: 'reader' } }, ...feeds });
   await ns.shell([`helm install ledger '${directory}/source/deploy/chart' -f values.yaml ${TIMEOUT}`]);
   const tls = await ns.tlsFiles('ledger-operator-tls');
   const ledger = await ns.connect('ledger', tls);
@@ -74,13 +76,13 @@ export async function checkInstallation(
   await step('refuses an upgrade that would stop a feed, and replaces no pod', async () => {
     await checkRefused({ image }, /has a remote host and no sslmode/);
     await ns.setSecret('feeds', { url: postgres.url, secret });
-    await checkRefused({ image }, /webhook-sellers would stop at its next start/);
+    await checkRefused({ image }, /webhook-mistyped would stop at its next start/);
   });
 
   await step('upgrades in place, also if Helm waits as in Flux and Terraform', async () => {
     const before = await crl();
     const changes = { image, ipv6: true, commonLabels: { team: 'payments' }, tls: { revoke: { shop: 'leaked' } } };
-    await ns.upgrade('ledger', changes, '--reuse-values', '--set=webhooks.sellers.replicas=0', '--wait', TIMEOUT);
+    await ns.upgrade('ledger', changes, '--reuse-values', '--set=webhooks.mistyped.replicas=0', '--wait', TIMEOUT);
     await paysWith(image);
     assert.notEqual(await crl(), before);
   });

@@ -71,7 +71,7 @@ step(`${LAST_VERSION} installs a site, and revokes a certificate and a token`, a
   await installPackage(LAST_VERSION);
   const keys = yamlIn(INSTALL);
   edit({ ...keys, archive: { ...keys.archive, url: 's3://ledgerline/released' }, gateway: { machines: ['n1'] } });
-  edit({ webhooks: { first, sellers: { ...first, machines: ['n1'], args: [...first.args, '--account', 'sellers:*'] } } });
+  edit({ webhooks: { first, mistyped: { ...first, machines: ['n1'], args: [...first.args, '--type=transaction.committed'] } } });
   const keep = (name: string) => `${INIT}; cp -r site/n1 ${name}; scp -r ${name} n1:`;
   await asReleased(`${keep('old-crl')}; . site/operator.env; ledgerline certs revoke payments --dir site/certs
     ledgerline gateway token create leaked --role writer; ${keep('old-token')}; ledgerline gateway token revoke leaked; ${INIT}`);
@@ -88,7 +88,7 @@ step('that site is upgraded under payments, and refuses its older bundles', asyn
   assert.match(await refusalOf('old-crl'), /lacks revocations of certificates/);
   await shell.run(`${INIT}; scp -r site/n1 n1:`);
   const refused = await shell.run('ssh n1 sudo sh n1/install.sh', { exit: 2 });
-  assert.match(refused.err, /sellers would stop at its next start/);
+  assert.match(refused.err, /mistyped would stop at its next start/);
   assert.doesNotMatch(refused.out, /started/);
   edit({ webhooks: { first } });
   await underPayments(apply);

@@ -2,6 +2,7 @@
 import { chmod, cp, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
+import { build } from 'esbuild';
 import { releasedVersion, type SupportedRelease } from '../../../support/released.ts';
 import { run } from './namespace.ts';
 
@@ -29,6 +30,7 @@ async function assemble({ source, bundles, tag }: { source: string; bundles: str
     for (const path of ['node_modules', 'package-lock.json', 'client-sdk']) await symlink(resolve(path), join(context, path));
     await cp(bundles, join(context, 'build/bin'), { recursive: true, filter: (path) => path !== source });
     await cp('build/bin/LICENSES.txt', join(context, 'build/bin/LICENSES.txt'));
+    if (source !== '.') await addPg(join(context, 'build/bin/node_modules/pg'));
     for (const path of ['build/bin', 'build/bin/ledgerline.js']) await chmod(join(context, path), 0o755);
     // There is nothing to compile.
     await writeFile(join(context, 'deploy/build.mjs'), '');
@@ -37,4 +39,11 @@ async function assemble({ source, bundles, tag }: { source: string; bundles: str
   } finally {
     await rm(context, { recursive: true, force: true });
   }
+}
+
+/** The tests' build of a release imports `pg`, which its real build contains. */
+async function addPg(folder: string): Promise<void> {
+  const stdin = { contents: "module.exports = require('pg');", resolveDir: '.' };
+  await build({ stdin, bundle: true, platform: 'node', outfile: join(folder, 'index.js'), external: ['pg-native'] });
+  await writeFile(join(folder, 'package.json'), '{ "main": "index.js" }');
 }
