@@ -30,6 +30,8 @@ const TYPES = {
   signedAmount: { proto: 'string', operation: 'bigint', input: 'AccountAmount' },
   bounds: { proto: 'Bounds', operation: 'AmountBounds', input: 'AccountAmountBounds' },
   limit: { proto: 'string', operation: 'bigint | null', input: 'AccountAmount | null' },
+  budget: { proto: 'Budget', operation: 'Budget | null', input: 'AccountBudgetInput | null' },
+  groups: { proto: 'Groups', operation: 'readonly string[]', input: 'readonly string[]' },
   metadata: { proto: 'string', operation: 'string', input: 'object' },
   flag: { proto: 'bool', operation: 'boolean', input: 'boolean' },
   duration: { proto: 'optional uint64', operation: 'number', input: 'number' },
@@ -61,6 +63,18 @@ export interface AccountSource {
   readonly atMost?: AccountAmount | undefined;
   /** The available balance that it keeps, which may be negative. Its \`min\` applies too. Default: only its \`min\`. */
   readonly keep?: AccountAmount | undefined;
+}
+
+/** The most that may be spent in each kind of calendar period. At least one amount is required. */
+export interface AccountBudgetInput {
+  /** The amount for each date. Default: no limit. */
+  readonly day?: AccountAmount | undefined;
+  /** The amount for each week from Monday. Default: no limit. */
+  readonly week?: AccountAmount | undefined;
+  /** The amount for each month. Default: no limit. */
+  readonly month?: AccountAmount | undefined;
+  /** The IANA name of the zone in which periods begin, such as \`Asia/Tokyo\`. Default: \`UTC\`. */
+  readonly timeZone?: string | undefined;
 }`;
 
 const { OPERATIONS, OPERATION_FIELDS, ACCOUNT_STATUS, BOUND_NAMES, DECLINE_REASONS, HOLD_STATES, isRequired, protoName } =
@@ -154,6 +168,11 @@ function protoFile() {
     '    // The available balance that it keeps, which may begin with "-". Its `min` applies too.',
     '    optional string keep = 3;',
     '  }',
+    '  // Either 1 to 4 distinct accounts, or `none`.',
+    '  message Groups {',
+    '    repeated string accounts = 1;',
+    '    bool none = 2;',
+    '  }',
     '}',
     ...enumerations.flatMap(protoEnum),
     '',
@@ -181,6 +200,7 @@ function operationsFile() {
   return [
     '// The types of the account operations that a client can submit.',
     NOTICE,
+    "import type { Budget } from './budget.ts';",
     '',
     ...enumerations.flatMap(enumType),
     `export type AmountBounds = Readonly<Record<'${BOUND_NAMES.join("' | '")}', bigint | undefined>>;`,
@@ -195,7 +215,7 @@ function operationsFile() {
 function traits() {
   const rows = operations.flatMap(({ kind, format, posts, numbered }) => {
     const later = numbered.flatMap((field) =>
-      Object.entries({ set: field.format, absent: field.optionalFromFormat })
+      Object.entries({ [field.type === 'groups' ? 'given' : 'set']: field.format, absent: field.optionalFromFormat })
         .filter(([, needed]) => needed > format)
         .map(([when, needed]) => `      { property: '${field.property}', when: '${when}', format: ${needed} },`),
     );
@@ -205,7 +225,7 @@ function traits() {
   });
   return [
     '',
-    '/** `laterFields` need a higher cluster format than their operation. */',
+    '/** `laterFields` need a higher cluster format than their operation. `given` includes an empty list. */',
     'export const OPERATION_TRAITS = {',
     ...rows,
     '} as const;',

@@ -66,6 +66,9 @@ export interface ActionDetails {
   readonly min?: string;
   readonly max?: string;
   readonly status?: string;
+  /** Such as `day=100,timeZone=UTC`, or `none`. */
+  readonly budget?: string;
+  readonly budgetGroups?: readonly string[];
   /** The amount of a forced capture, or of a forced leg from `account` to `to`. */
   readonly amount?: string;
   /** The end of a closed period, in RFC 3339. */

@@ -306,6 +306,8 @@ export namespace ledgerline {
 					min: string;
 					max: (string|null);
 					metadata: string;
+					budget: ledgerline.client.v1.Budget;
+					budgetGroups: ledgerline.client.v1.AccountOperation.Groups;
 					static encode(message: ledgerline.client.v1.AccountOperation.Open.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 					static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.AccountOperation.Open & ledgerline.client.v1.AccountOperation.Open.$Shape;
 				}
@@ -316,6 +318,8 @@ export namespace ledgerline {
 						min?: string;
 						max?: (string|null);
 						metadata?: string;
+						budget?: ledgerline.client.v1.Budget.$Properties;
+						budgetGroups?: ledgerline.client.v1.AccountOperation.Groups.$Properties;
 						$unknowns?: Uint8Array[];
 					}
 					type $Shape = ledgerline.client.v1.AccountOperation.Open.$Properties;
@@ -328,6 +332,8 @@ export namespace ledgerline {
 					max: string;
 					status: ledgerline.client.v1.AccountStatus;
 					metadata: string;
+					budget: ledgerline.client.v1.Budget;
+					budgetGroups: ledgerline.client.v1.AccountOperation.Groups;
 					static encode(message: ledgerline.client.v1.AccountOperation.Update.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 					static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.AccountOperation.Update & ledgerline.client.v1.AccountOperation.Update.$Shape;
 				}
@@ -338,6 +344,8 @@ export namespace ledgerline {
 						max?: string;
 						status?: ledgerline.client.v1.AccountStatus;
 						metadata?: string;
+						budget?: ledgerline.client.v1.Budget.$Properties;
+						budgetGroups?: ledgerline.client.v1.AccountOperation.Groups.$Properties;
 						$unknowns?: Uint8Array[];
 					}
 					type $Shape = ledgerline.client.v1.AccountOperation.Update.$Properties;
@@ -573,6 +581,22 @@ export namespace ledgerline {
 					}
 					type $Shape = ledgerline.client.v1.AccountOperation.Source.$Properties;
 				}
+				class Groups {
+					constructor(properties?: ledgerline.client.v1.AccountOperation.Groups.$Properties);
+					$unknowns?: Uint8Array[];
+					accounts: string[];
+					none: boolean;
+					static encode(message: ledgerline.client.v1.AccountOperation.Groups.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+					static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.AccountOperation.Groups & ledgerline.client.v1.AccountOperation.Groups.$Shape;
+				}
+				namespace Groups {
+					interface $Properties {
+						accounts?: string[];
+						none?: boolean;
+						$unknowns?: Uint8Array[];
+					}
+					type $Shape = ledgerline.client.v1.AccountOperation.Groups.$Properties;
+				}
 			}
 			enum AccountStatus {
 				ACCOUNT_STATUS_UNSPECIFIED = 0,
@@ -716,6 +740,8 @@ export namespace ledgerline {
 				max: string;
 				status: ledgerline.client.v1.AccountStatus;
 				metadata: string;
+				budget: ledgerline.client.v1.Budget;
+				budgetGroups: string[];
 				static encode(message: ledgerline.client.v1.AccountChange.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 				static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.AccountChange & ledgerline.client.v1.AccountChange.$Shape;
 			}
@@ -727,9 +753,51 @@ export namespace ledgerline {
 					max?: string;
 					status?: ledgerline.client.v1.AccountStatus;
 					metadata?: string;
+					budget?: ledgerline.client.v1.Budget.$Properties;
+					budgetGroups?: string[];
 					$unknowns?: Uint8Array[];
 				}
 				type $Shape = ledgerline.client.v1.AccountChange.$Properties;
+			}
+			class Budget {
+				constructor(properties?: ledgerline.client.v1.Budget.$Properties);
+				$unknowns?: Uint8Array[];
+				day: (string|null);
+				week: (string|null);
+				month: (string|null);
+				timeZone: string;
+				none: boolean;
+				static encode(message: ledgerline.client.v1.Budget.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+				static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.Budget & ledgerline.client.v1.Budget.$Shape;
+			}
+			namespace Budget {
+				interface $Properties {
+					day?: (string|null);
+					week?: (string|null);
+					month?: (string|null);
+					timeZone?: string;
+					none?: boolean;
+					$unknowns?: Uint8Array[];
+				}
+				type $Shape = ledgerline.client.v1.Budget.$Properties;
+			}
+			class BudgetUsed {
+				constructor(properties?: ledgerline.client.v1.BudgetUsed.$Properties);
+				$unknowns?: Uint8Array[];
+				day: (string|null);
+				week: (string|null);
+				month: (string|null);
+				static encode(message: ledgerline.client.v1.BudgetUsed.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+				static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.BudgetUsed & ledgerline.client.v1.BudgetUsed.$Shape;
+			}
+			namespace BudgetUsed {
+				interface $Properties {
+					day?: (string|null);
+					week?: (string|null);
+					month?: (string|null);
+					$unknowns?: Uint8Array[];
+				}
+				type $Shape = ledgerline.client.v1.BudgetUsed.$Properties;
 			}
 			class TransactionRef {
 				constructor(properties?: ledgerline.client.v1.TransactionRef.$Properties);
@@ -818,7 +886,8 @@ export namespace ledgerline {
 				DECLINE_REASON_ALREADY_REVERSED = 16,
 				DECLINE_REASON_PERIOD_CLOSED = 17,
 				DECLINE_REASON_CONDITION_FAILED = 18,
-				DECLINE_REASON_EXCEEDS_ORIGINAL = 19
+				DECLINE_REASON_EXCEEDS_ORIGINAL = 19,
+				DECLINE_REASON_BUDGET_EXCEEDED = 20
 			}
 			class SubmitRequest {
 				constructor(properties?: ledgerline.client.v1.SubmitRequest.$Properties);
@@ -2535,6 +2604,9 @@ export namespace ledgerline {
 				max: string;
 				status: ledgerline.client.v1.AccountStatus;
 				metadata: string;
+				budget: ledgerline.client.v1.Budget;
+				budgetGroups: string[];
+				budgetUsed: ledgerline.client.v1.BudgetUsed;
 				static encode(message: ledgerline.client.v1.AccountState.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 				static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.AccountState & ledgerline.client.v1.AccountState.$Shape;
 			}
@@ -2550,6 +2622,9 @@ export namespace ledgerline {
 					max?: string;
 					status?: ledgerline.client.v1.AccountStatus;
 					metadata?: string;
+					budget?: ledgerline.client.v1.Budget.$Properties;
+					budgetGroups?: string[];
+					budgetUsed?: ledgerline.client.v1.BudgetUsed.$Properties;
 					$unknowns?: Uint8Array[];
 				}
 				type $Shape = ledgerline.client.v1.AccountState.$Properties;
@@ -3782,6 +3857,7 @@ export namespace ledgerline {
 					sharedRefunds: number[];
 					timestamp: number;
 					earlier: ledgerline.client.v1.ReplayRequest.Earlier[];
+					countedAt: number;
 					static encode(message: ledgerline.client.v1.ReplayRequest.Item.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 					static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ledgerline.client.v1.ReplayRequest.Item & ledgerline.client.v1.ReplayRequest.Item.$Shape;
 				}
@@ -3794,6 +3870,7 @@ export namespace ledgerline {
 						sharedRefunds?: number[];
 						timestamp?: number;
 						earlier?: ledgerline.client.v1.ReplayRequest.Earlier.$Properties[];
+						countedAt?: number;
 						$unknowns?: Uint8Array[];
 					}
 					type $Shape = ledgerline.client.v1.ReplayRequest.Item.$Properties;

@@ -1394,6 +1394,8 @@ export const ledgerline = $root.ledgerline = (() => {
 					Open.prototype.min = "";
 					Open.prototype.max = null;
 					Open.prototype.metadata = "";
+					Open.prototype.budget = null;
+					Open.prototype.budgetGroups = null;
 					// OneOf field names bound to virtual getters and setters
 					let $oneOfFields;
 					// Virtual OneOf for proto3 optional field
@@ -1418,6 +1420,10 @@ export const ledgerline = $root.ledgerline = (() => {
 							writer.uint32(34).string(message.max);
 						if (message.metadata != null && $Object.hasOwnProperty.call(message, "metadata") && message.metadata !== "")
 							writer.uint32(42).string(message.metadata);
+						if (message.budget != null && $Object.hasOwnProperty.call(message, "budget"))
+							$root.ledgerline.client.v1.Budget.encode(message.budget, writer.uint32(50).fork(), _depth + 1).ldelim();
+						if (message.budgetGroups != null && $Object.hasOwnProperty.call(message, "budgetGroups"))
+							$root.ledgerline.client.v1.AccountOperation.Groups.encode(message.budgetGroups, writer.uint32(58).fork(), _depth + 1).ldelim();
 						if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
 							for (let i = 0; i < message.$unknowns.length; ++i)
 								writer.raw(message.$unknowns[i]);
@@ -1493,6 +1499,18 @@ export const ledgerline = $root.ledgerline = (() => {
 										delete message.metadata;
 									continue;
 								}
+							case 6: {
+									if (wireType !== 2)
+										break;
+									message.budget = $root.ledgerline.client.v1.Budget.decode(reader, reader.size(), $undefined, _depth + 1, message.budget);
+									continue;
+								}
+							case 7: {
+									if (wireType !== 2)
+										break;
+									message.budgetGroups = $root.ledgerline.client.v1.AccountOperation.Groups.decode(reader, reader.size(), $undefined, _depth + 1, message.budgetGroups);
+									continue;
+								}
 							}
 							reader.skipType(wireType, _depth, tag);
 							if (!reader.discardUnknown) {
@@ -1523,6 +1541,8 @@ export const ledgerline = $root.ledgerline = (() => {
 					Update.prototype.max = "";
 					Update.prototype.status = 0;
 					Update.prototype.metadata = "";
+					Update.prototype.budget = null;
+					Update.prototype.budgetGroups = null;
 					Update.encode = function (message, writer, _depth) {
 						if (!writer)
 							writer = $Writer.create();
@@ -1540,6 +1560,10 @@ export const ledgerline = $root.ledgerline = (() => {
 							writer.uint32(32).int32(message.status);
 						if (message.metadata != null && $Object.hasOwnProperty.call(message, "metadata") && message.metadata !== "")
 							writer.uint32(42).string(message.metadata);
+						if (message.budget != null && $Object.hasOwnProperty.call(message, "budget"))
+							$root.ledgerline.client.v1.Budget.encode(message.budget, writer.uint32(50).fork(), _depth + 1).ldelim();
+						if (message.budgetGroups != null && $Object.hasOwnProperty.call(message, "budgetGroups"))
+							$root.ledgerline.client.v1.AccountOperation.Groups.encode(message.budgetGroups, writer.uint32(58).fork(), _depth + 1).ldelim();
 						if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
 							for (let i = 0; i < message.$unknowns.length; ++i)
 								writer.raw(message.$unknowns[i]);
@@ -1615,6 +1639,18 @@ export const ledgerline = $root.ledgerline = (() => {
 										message.metadata = value;
 									else
 										delete message.metadata;
+									continue;
+								}
+							case 6: {
+									if (wireType !== 2)
+										break;
+									message.budget = $root.ledgerline.client.v1.Budget.decode(reader, reader.size(), $undefined, _depth + 1, message.budget);
+									continue;
+								}
+							case 7: {
+									if (wireType !== 2)
+										break;
+									message.budgetGroups = $root.ledgerline.client.v1.AccountOperation.Groups.decode(reader, reader.size(), $undefined, _depth + 1, message.budgetGroups);
 									continue;
 								}
 							}
@@ -2940,6 +2976,95 @@ export const ledgerline = $root.ledgerline = (() => {
 					};
 					return Source;
 				})();
+				AccountOperation.Groups = (function() {
+					const Groups = function (properties) {
+						this.accounts = [];
+						if (properties)
+							for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+								if (properties[keys[i]] != null && keys[i] !== "__proto__")
+									this[keys[i]] = properties[keys[i]];
+					};
+					Groups.prototype.accounts = $util.emptyArray;
+					Groups.prototype.none = false;
+					Groups.encode = function (message, writer, _depth) {
+						if (!writer)
+							writer = $Writer.create();
+						if (_depth === $undefined)
+							_depth = 0;
+						if (_depth > $util.recursionLimit)
+							throw $Error("max depth exceeded");
+						if (message.accounts != null && message.accounts.length)
+							for (let i = 0; i < message.accounts.length; ++i)
+								writer.uint32(10).string(message.accounts[i]);
+						if (message.none != null && $Object.hasOwnProperty.call(message, "none") && message.none !== false)
+							writer.uint32(16).bool(message.none);
+						if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+							for (let i = 0; i < message.$unknowns.length; ++i)
+								writer.raw(message.$unknowns[i]);
+						return writer;
+					};
+					Groups.decode = function (reader, length, _end, _depth, _target) {
+						if (!(reader instanceof $Reader))
+							reader = $Reader.create(reader);
+						if (_depth === $undefined)
+							_depth = 0;
+						if (_depth > $Reader.recursionLimit)
+							throw $Error("max depth exceeded");
+						let end, message, value;
+						if (length === $undefined)
+							end = reader.len;
+						else {
+							end = reader.pos + length;
+							if (end > reader.len)
+								throw $RangeError("index out of range");
+							length = reader.len;
+							reader.len = end;
+						}
+						message = _target || new $root.ledgerline.client.v1.AccountOperation.Groups();
+						while (reader.pos < end) {
+							let start = reader.pos;
+							let tag = reader.tag();
+							if (tag === _end) {
+								_end = $undefined;
+								break;
+							}
+							let wireType = tag & 7;
+							switch (tag >>>= 3) {
+							case 1: {
+									if (wireType !== 2)
+										break;
+									if (!(message.accounts && message.accounts.length))
+										message.accounts = [];
+									message.accounts.push(reader.stringVerify());
+									continue;
+								}
+							case 2: {
+									if (wireType !== 0)
+										break;
+									if (value = reader.bool())
+										message.none = value;
+									else
+										delete message.none;
+									continue;
+								}
+							}
+							reader.skipType(wireType, _depth, tag);
+							if (!reader.discardUnknown) {
+								$util.makeProp(message, "$unknowns", false);
+								(message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+							}
+						}
+						if (length !== $undefined) {
+							if (reader.pos !== end)
+								throw $RangeError("index out of range");
+							reader.len = length;
+						}
+						if (_end !== $undefined)
+							throw $Error("missing end group");
+						return message;
+					};
+					return Groups;
+				})();
 				return AccountOperation;
 			})();
 			v1.AccountStatus = (function() {
@@ -3578,6 +3703,7 @@ export const ledgerline = $root.ledgerline = (() => {
 			})();
 			v1.AccountChange = (function() {
 				const AccountChange = function (properties) {
+					this.budgetGroups = [];
 					if (properties)
 						for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
 							if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -3589,6 +3715,8 @@ export const ledgerline = $root.ledgerline = (() => {
 				AccountChange.prototype.max = "";
 				AccountChange.prototype.status = 0;
 				AccountChange.prototype.metadata = "";
+				AccountChange.prototype.budget = null;
+				AccountChange.prototype.budgetGroups = $util.emptyArray;
 				AccountChange.encode = function (message, writer, _depth) {
 					if (!writer)
 						writer = $Writer.create();
@@ -3608,6 +3736,11 @@ export const ledgerline = $root.ledgerline = (() => {
 						writer.uint32(40).int32(message.status);
 					if (message.metadata != null && $Object.hasOwnProperty.call(message, "metadata") && message.metadata !== "")
 						writer.uint32(50).string(message.metadata);
+					if (message.budget != null && $Object.hasOwnProperty.call(message, "budget"))
+						$root.ledgerline.client.v1.Budget.encode(message.budget, writer.uint32(58).fork(), _depth + 1).ldelim();
+					if (message.budgetGroups != null && message.budgetGroups.length)
+						for (let i = 0; i < message.budgetGroups.length; ++i)
+							writer.uint32(66).string(message.budgetGroups[i]);
 					if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
 						for (let i = 0; i < message.$unknowns.length; ++i)
 							writer.raw(message.$unknowns[i]);
@@ -3694,6 +3827,20 @@ export const ledgerline = $root.ledgerline = (() => {
 									delete message.metadata;
 								continue;
 							}
+						case 7: {
+								if (wireType !== 2)
+									break;
+								message.budget = $root.ledgerline.client.v1.Budget.decode(reader, reader.size(), $undefined, _depth + 1, message.budget);
+								continue;
+							}
+						case 8: {
+								if (wireType !== 2)
+									break;
+								if (!(message.budgetGroups && message.budgetGroups.length))
+									message.budgetGroups = [];
+								message.budgetGroups.push(reader.stringVerify());
+								continue;
+							}
 						}
 						reader.skipType(wireType, _depth, tag);
 						if (!reader.discardUnknown) {
@@ -3711,6 +3858,252 @@ export const ledgerline = $root.ledgerline = (() => {
 					return message;
 				};
 				return AccountChange;
+			})();
+			v1.Budget = (function() {
+				const Budget = function (properties) {
+					if (properties)
+						for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+							if (properties[keys[i]] != null && keys[i] !== "__proto__")
+								this[keys[i]] = properties[keys[i]];
+				};
+				Budget.prototype.day = null;
+				Budget.prototype.week = null;
+				Budget.prototype.month = null;
+				Budget.prototype.timeZone = "";
+				Budget.prototype.none = false;
+				// OneOf field names bound to virtual getters and setters
+				let $oneOfFields;
+				// Virtual OneOf for proto3 optional field
+				$Object.defineProperty(Budget.prototype, "_day", {
+					get: $util.oneOfGetter($oneOfFields = ["day"]),
+					set: $util.oneOfSetter($oneOfFields)
+				});
+				// Virtual OneOf for proto3 optional field
+				$Object.defineProperty(Budget.prototype, "_week", {
+					get: $util.oneOfGetter($oneOfFields = ["week"]),
+					set: $util.oneOfSetter($oneOfFields)
+				});
+				// Virtual OneOf for proto3 optional field
+				$Object.defineProperty(Budget.prototype, "_month", {
+					get: $util.oneOfGetter($oneOfFields = ["month"]),
+					set: $util.oneOfSetter($oneOfFields)
+				});
+				Budget.encode = function (message, writer, _depth) {
+					if (!writer)
+						writer = $Writer.create();
+					if (_depth === $undefined)
+						_depth = 0;
+					if (_depth > $util.recursionLimit)
+						throw $Error("max depth exceeded");
+					if (message.day != null && $Object.hasOwnProperty.call(message, "day"))
+						writer.uint32(10).string(message.day);
+					if (message.week != null && $Object.hasOwnProperty.call(message, "week"))
+						writer.uint32(18).string(message.week);
+					if (message.month != null && $Object.hasOwnProperty.call(message, "month"))
+						writer.uint32(26).string(message.month);
+					if (message.timeZone != null && $Object.hasOwnProperty.call(message, "timeZone") && message.timeZone !== "")
+						writer.uint32(34).string(message.timeZone);
+					if (message.none != null && $Object.hasOwnProperty.call(message, "none") && message.none !== false)
+						writer.uint32(40).bool(message.none);
+					if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+						for (let i = 0; i < message.$unknowns.length; ++i)
+							writer.raw(message.$unknowns[i]);
+					return writer;
+				};
+				Budget.decode = function (reader, length, _end, _depth, _target) {
+					if (!(reader instanceof $Reader))
+						reader = $Reader.create(reader);
+					if (_depth === $undefined)
+						_depth = 0;
+					if (_depth > $Reader.recursionLimit)
+						throw $Error("max depth exceeded");
+					let end, message, value;
+					if (length === $undefined)
+						end = reader.len;
+					else {
+						end = reader.pos + length;
+						if (end > reader.len)
+							throw $RangeError("index out of range");
+						length = reader.len;
+						reader.len = end;
+					}
+					message = _target || new $root.ledgerline.client.v1.Budget();
+					while (reader.pos < end) {
+						let start = reader.pos;
+						let tag = reader.tag();
+						if (tag === _end) {
+							_end = $undefined;
+							break;
+						}
+						let wireType = tag & 7;
+						switch (tag >>>= 3) {
+						case 1: {
+								if (wireType !== 2)
+									break;
+								message.day = reader.stringVerify();
+								message._day = "day";
+								continue;
+							}
+						case 2: {
+								if (wireType !== 2)
+									break;
+								message.week = reader.stringVerify();
+								message._week = "week";
+								continue;
+							}
+						case 3: {
+								if (wireType !== 2)
+									break;
+								message.month = reader.stringVerify();
+								message._month = "month";
+								continue;
+							}
+						case 4: {
+								if (wireType !== 2)
+									break;
+								if ((value = reader.stringVerify()).length)
+									message.timeZone = value;
+								else
+									delete message.timeZone;
+								continue;
+							}
+						case 5: {
+								if (wireType !== 0)
+									break;
+								if (value = reader.bool())
+									message.none = value;
+								else
+									delete message.none;
+								continue;
+							}
+						}
+						reader.skipType(wireType, _depth, tag);
+						if (!reader.discardUnknown) {
+							$util.makeProp(message, "$unknowns", false);
+							(message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+						}
+					}
+					if (length !== $undefined) {
+						if (reader.pos !== end)
+							throw $RangeError("index out of range");
+						reader.len = length;
+					}
+					if (_end !== $undefined)
+						throw $Error("missing end group");
+					return message;
+				};
+				return Budget;
+			})();
+			v1.BudgetUsed = (function() {
+				const BudgetUsed = function (properties) {
+					if (properties)
+						for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+							if (properties[keys[i]] != null && keys[i] !== "__proto__")
+								this[keys[i]] = properties[keys[i]];
+				};
+				BudgetUsed.prototype.day = null;
+				BudgetUsed.prototype.week = null;
+				BudgetUsed.prototype.month = null;
+				// OneOf field names bound to virtual getters and setters
+				let $oneOfFields;
+				// Virtual OneOf for proto3 optional field
+				$Object.defineProperty(BudgetUsed.prototype, "_day", {
+					get: $util.oneOfGetter($oneOfFields = ["day"]),
+					set: $util.oneOfSetter($oneOfFields)
+				});
+				// Virtual OneOf for proto3 optional field
+				$Object.defineProperty(BudgetUsed.prototype, "_week", {
+					get: $util.oneOfGetter($oneOfFields = ["week"]),
+					set: $util.oneOfSetter($oneOfFields)
+				});
+				// Virtual OneOf for proto3 optional field
+				$Object.defineProperty(BudgetUsed.prototype, "_month", {
+					get: $util.oneOfGetter($oneOfFields = ["month"]),
+					set: $util.oneOfSetter($oneOfFields)
+				});
+				BudgetUsed.encode = function (message, writer, _depth) {
+					if (!writer)
+						writer = $Writer.create();
+					if (_depth === $undefined)
+						_depth = 0;
+					if (_depth > $util.recursionLimit)
+						throw $Error("max depth exceeded");
+					if (message.day != null && $Object.hasOwnProperty.call(message, "day"))
+						writer.uint32(10).string(message.day);
+					if (message.week != null && $Object.hasOwnProperty.call(message, "week"))
+						writer.uint32(18).string(message.week);
+					if (message.month != null && $Object.hasOwnProperty.call(message, "month"))
+						writer.uint32(26).string(message.month);
+					if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+						for (let i = 0; i < message.$unknowns.length; ++i)
+							writer.raw(message.$unknowns[i]);
+					return writer;
+				};
+				BudgetUsed.decode = function (reader, length, _end, _depth, _target) {
+					if (!(reader instanceof $Reader))
+						reader = $Reader.create(reader);
+					if (_depth === $undefined)
+						_depth = 0;
+					if (_depth > $Reader.recursionLimit)
+						throw $Error("max depth exceeded");
+					let end, message;
+					if (length === $undefined)
+						end = reader.len;
+					else {
+						end = reader.pos + length;
+						if (end > reader.len)
+							throw $RangeError("index out of range");
+						length = reader.len;
+						reader.len = end;
+					}
+					message = _target || new $root.ledgerline.client.v1.BudgetUsed();
+					while (reader.pos < end) {
+						let start = reader.pos;
+						let tag = reader.tag();
+						if (tag === _end) {
+							_end = $undefined;
+							break;
+						}
+						let wireType = tag & 7;
+						switch (tag >>>= 3) {
+						case 1: {
+								if (wireType !== 2)
+									break;
+								message.day = reader.stringVerify();
+								message._day = "day";
+								continue;
+							}
+						case 2: {
+								if (wireType !== 2)
+									break;
+								message.week = reader.stringVerify();
+								message._week = "week";
+								continue;
+							}
+						case 3: {
+								if (wireType !== 2)
+									break;
+								message.month = reader.stringVerify();
+								message._month = "month";
+								continue;
+							}
+						}
+						reader.skipType(wireType, _depth, tag);
+						if (!reader.discardUnknown) {
+							$util.makeProp(message, "$unknowns", false);
+							(message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+						}
+					}
+					if (length !== $undefined) {
+						if (reader.pos !== end)
+							throw $RangeError("index out of range");
+						reader.len = length;
+					}
+					if (_end !== $undefined)
+						throw $Error("missing end group");
+					return message;
+				};
+				return BudgetUsed;
 			})();
 			v1.TransactionRef = (function() {
 				const TransactionRef = function (properties) {
@@ -4057,6 +4450,7 @@ export const ledgerline = $root.ledgerline = (() => {
 				values[valuesById[17] = "DECLINE_REASON_PERIOD_CLOSED"] = 17;
 				values[valuesById[18] = "DECLINE_REASON_CONDITION_FAILED"] = 18;
 				values[valuesById[19] = "DECLINE_REASON_EXCEEDS_ORIGINAL"] = 19;
+				values[valuesById[20] = "DECLINE_REASON_BUDGET_EXCEEDED"] = 20;
 				return values;
 			})();
 			v1.SubmitRequest = (function() {
@@ -12474,6 +12868,7 @@ export const ledgerline = $root.ledgerline = (() => {
 			})();
 			v1.AccountState = (function() {
 				const AccountState = function (properties) {
+					this.budgetGroups = [];
 					if (properties)
 						for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
 							if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -12489,6 +12884,9 @@ export const ledgerline = $root.ledgerline = (() => {
 				AccountState.prototype.max = "";
 				AccountState.prototype.status = 0;
 				AccountState.prototype.metadata = "";
+				AccountState.prototype.budget = null;
+				AccountState.prototype.budgetGroups = $util.emptyArray;
+				AccountState.prototype.budgetUsed = null;
 				AccountState.encode = function (message, writer, _depth) {
 					if (!writer)
 						writer = $Writer.create();
@@ -12516,6 +12914,13 @@ export const ledgerline = $root.ledgerline = (() => {
 						writer.uint32(72).int32(message.status);
 					if (message.metadata != null && $Object.hasOwnProperty.call(message, "metadata") && message.metadata !== "")
 						writer.uint32(82).string(message.metadata);
+					if (message.budget != null && $Object.hasOwnProperty.call(message, "budget"))
+						$root.ledgerline.client.v1.Budget.encode(message.budget, writer.uint32(90).fork(), _depth + 1).ldelim();
+					if (message.budgetGroups != null && message.budgetGroups.length)
+						for (let i = 0; i < message.budgetGroups.length; ++i)
+							writer.uint32(98).string(message.budgetGroups[i]);
+					if (message.budgetUsed != null && $Object.hasOwnProperty.call(message, "budgetUsed"))
+						$root.ledgerline.client.v1.BudgetUsed.encode(message.budgetUsed, writer.uint32(106).fork(), _depth + 1).ldelim();
 					if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
 						for (let i = 0; i < message.$unknowns.length; ++i)
 							writer.raw(message.$unknowns[i]);
@@ -12636,6 +13041,26 @@ export const ledgerline = $root.ledgerline = (() => {
 									message.metadata = value;
 								else
 									delete message.metadata;
+								continue;
+							}
+						case 11: {
+								if (wireType !== 2)
+									break;
+								message.budget = $root.ledgerline.client.v1.Budget.decode(reader, reader.size(), $undefined, _depth + 1, message.budget);
+								continue;
+							}
+						case 12: {
+								if (wireType !== 2)
+									break;
+								if (!(message.budgetGroups && message.budgetGroups.length))
+									message.budgetGroups = [];
+								message.budgetGroups.push(reader.stringVerify());
+								continue;
+							}
+						case 13: {
+								if (wireType !== 2)
+									break;
+								message.budgetUsed = $root.ledgerline.client.v1.BudgetUsed.decode(reader, reader.size(), $undefined, _depth + 1, message.budgetUsed);
 								continue;
 							}
 						}
@@ -18325,6 +18750,7 @@ export const ledgerline = $root.ledgerline = (() => {
 					Item.prototype.sharedRefunds = $util.emptyArray;
 					Item.prototype.timestamp = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
 					Item.prototype.earlier = $util.emptyArray;
+					Item.prototype.countedAt = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
 					Item.encode = function (message, writer, _depth) {
 						if (!writer)
 							writer = $Writer.create();
@@ -18347,6 +18773,8 @@ export const ledgerline = $root.ledgerline = (() => {
 						if (message.earlier != null && message.earlier.length)
 							for (let i = 0; i < message.earlier.length; ++i)
 								$root.ledgerline.client.v1.ReplayRequest.Earlier.encode(message.earlier[i], writer.uint32(58).fork(), _depth + 1).ldelim();
+						if (message.countedAt != null && $Object.hasOwnProperty.call(message, "countedAt") && (typeof message.countedAt === "object" ? message.countedAt.low || message.countedAt.high : message.countedAt !== 0))
+							writer.uint32(64).uint64(message.countedAt);
 						if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
 							for (let i = 0; i < message.$unknowns.length; ++i)
 								writer.raw(message.$unknowns[i]);
@@ -18444,6 +18872,15 @@ export const ledgerline = $root.ledgerline = (() => {
 									if (!(message.earlier && message.earlier.length))
 										message.earlier = [];
 									message.earlier.push($root.ledgerline.client.v1.ReplayRequest.Earlier.decode(reader, reader.size(), $undefined, _depth + 1));
+									continue;
+								}
+							case 8: {
+									if (wireType !== 0)
+										break;
+									if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+										message.countedAt = value;
+									else
+										delete message.countedAt;
 									continue;
 								}
 							}

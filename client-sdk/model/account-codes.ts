@@ -24,6 +24,7 @@ export const DECLINE_REASONS = [
   'PERIOD_CLOSED',
   'CONDITION_FAILED',
   'EXCEEDS_ORIGINAL',
+  'BUDGET_EXCEEDED',
 ] as const;
 
 export type HoldState = NonNullable<(typeof HOLD_STATES)[number]>;

@@ -11,6 +11,7 @@ export const FORMATS = {
   },
   4: { release: '0.4.0', features: 'grants with `readTags`, `readKeys`, `holdsMax` or no `keyPrefix`' },
   5: { release: '0.6.0', features: 'partial refunds, `reinstate`, `reverseKeys`, and legs with `sources` or `atLeast`' },
+  6: { release: '0.9.0', features: 'budgets' },
 } as const;
 
 export type ClusterFormat = keyof typeof FORMATS;
@@ -50,7 +51,8 @@ export function formatOfOperation(kind: Kind, values: object): ClusterFormat {
   let format: ClusterFormat = traits.format;
   for (const field of traits.laterFields) {
     const value: unknown = Reflect.get(values, field.property);
-    const isAbsent = value === undefined || value === false || value === '' || (Array.isArray(value) && value.length === 0);
+    const isEmpty = value === false || value === '' || (Array.isArray(value) && value.length === 0);
+    const isAbsent = value === undefined || (isEmpty && field.when !== 'given');
     if (field.format > format && isAbsent === (field.when === 'absent')) format = field.format;
   }
   return format;

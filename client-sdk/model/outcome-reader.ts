@@ -1,6 +1,7 @@
 // The only decoder of an `AccountOutcome`, for nodes and the SDK. Hand-written for speed. Its `FieldReader` decides
 // what malformed bytes cause: a `WireError` if they were received, and a failed assertion if they are the node's own.
 import { type Decline, HOLD_STATES } from './account-codes.ts';
+import { type Budget, budgetOfFields } from './budget.ts';
 import { ByteReader, type ByteString, byteString, bytesOf, safeBigint, unzigzag } from './bytes.ts';
 import { declineReasonOf } from './compat.ts';
 import {
@@ -8,6 +9,7 @@ import {
   emptyOutcome,
   type Outcome,
   type OutcomeAccount,
+  type OutcomeChange,
   type OutcomeHold,
   type OutcomeLeg,
   type TransactionRef,
@@ -54,11 +56,8 @@ export function readOutcome(reader: FieldReader, onlyAccount?: ByteString): Outc
     else if (tag === TAG.decline) outcome.decline = readDecline(reader.field());
     else if (tag === TAG.caller) outcome.caller = readText(reader);
     else if (tag === TAG.via) outcome.via = readText(reader);
-    else if (tag === TAG.changed) {
-      const { texts, numbers } = readMembers(reader.field());
-      const [, id = '', asset = '', min = '', max = '', , metadata = ''] = texts;
-      outcome.changed = appended(outcome.changed, { id, asset, min, max, status: numbers[5] ?? 0, metadata });
-    } else if (tag === TAG.reverses) outcome.reverses = appended(outcome.reverses, readReference(reader.field()));
+    else if (tag === TAG.changed) outcome.changed = appended(outcome.changed, readChange(reader.field()));
+    else if (tag === TAG.reverses) outcome.reverses = appended(outcome.reverses, readReference(reader.field()));
     else if (tag === TAG.partlyReverses) outcome.partlyReverses = appended(outcome.partlyReverses, readReference(reader.field()));
     else if (tag === TAG.reinstates) outcome.reinstates = appended(outcome.reinstates, readReference(reader.field()));
     else if (tag === TAG.attempted) {
@@ -123,6 +122,30 @@ function readHold(reader: FieldReader): OutcomeHold {
   const [, , from = 0, to = 0, code = 0, , expiresAt] = numbers;
   const state = HOLD_STATES[code] ?? reader.fail(`hold state ${code} is unknown`);
   return { id: texts[1] ?? '', from, to, state, amount: integerOf(reader, texts[5] ?? '0'), expiresAt };
+}
+
+function readChange(reader: FieldReader): OutcomeChange {
+  const { at } = reader;
+  const { texts, numbers } = readMembers(reader);
+  const [, id = '', asset = '', min = '', max = '', , metadata = ''] = texts;
+  let budget: Budget | undefined;
+  const budgetGroups: ByteString[] = [];
+  for (reader.at = at; !reader.isAtEnd; ) {
+    const tag = reader.varint();
+    if (tag === bytesTag(7)) budget = budgetOfFields(readMembers(reader.field()).texts.slice(1), (digits) => integerOf(reader, digits));
+    else if (tag === bytesTag(8)) budgetGroups.push(readText(reader));
+    else reader.skip(tag);
+  }
+  return {
+    id,
+    asset,
+    min,
+    max,
+    status: numbers[5] ?? 0,
+    metadata,
+    ...(budget && { budget }),
+    ...(budgetGroups.length > 0 && { budgetGroups }),
+  };
 }
 
 /** Reads an `AccountDecline`. */

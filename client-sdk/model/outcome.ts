@@ -2,9 +2,10 @@
 // outcome-reader.ts decodes it.
 import { type Decline, HOLD_STATES, type HoldState } from './account-codes.ts';
 import type { EncodedTags } from './annotations.ts';
+import { type Budget, budgetFields } from './budget.ts';
 import type { ByteString, ByteWriter } from './bytes.ts';
 import { declineCodesOf } from './compat.ts';
-import { writeHeader, writeMessage, writeText, writeTime } from './protobuf-fields.ts';
+import { bytesField, messageBytes, textBytes, writeFields, writeHeader, writeMessage, writeText, writeTime } from './protobuf-fields.ts';
 
 export interface OutcomeAccount {
   readonly id: ByteString;
@@ -34,8 +35,12 @@ export interface OutcomeHold extends Movement {
   readonly expiresAt: number | undefined;
 }
 
-/** The limits are decimal, or empty. `status` is the numeric code. */
-export type OutcomeChange = Readonly<Record<'id' | 'asset' | 'min' | 'max' | 'metadata', ByteString> & { status: number }>;
+/** The limits are decimal, or empty. `status` is the numeric code. A budget and groups are absent if there are none. */
+export interface OutcomeChange extends Readonly<Record<'id' | 'asset' | 'min' | 'max' | 'metadata', ByteString>> {
+  readonly status: number;
+  readonly budget?: Budget;
+  readonly budgetGroups?: readonly ByteString[];
+}
 
 export interface TransactionKey {
   readonly kind: 'generated' | 'named';
@@ -126,8 +131,7 @@ export function writeAnnotations(writer: ByteWriter, outcome: Outcome): void {
   if (caller === '') writeHeader(writer, 5, 0);
   else writeText(writer, 5, caller ?? '');
   writeText(writer, 6, via);
-  for (const { id, asset, min, max, status, metadata } of outcome.changed)
-    writeMessage(writer, 7, [id, asset, min, max, unlessZero(status), metadata]);
+  for (const change of outcome.changed) writeChange(writer, change);
   writeReferences(writer, 8, outcome.reverses);
   if (attempted !== undefined) writeMessage(writer, 9, [attempted.from, attempted.to, attempted.amount]);
   writeTime(writer, 10, outcome.closedBefore);
@@ -135,6 +139,20 @@ export function writeAnnotations(writer: ByteWriter, outcome: Outcome): void {
   writer.raw(outcome.tags);
   writeReferences(writer, 14, outcome.partlyReverses);
   writeReferences(writer, 15, outcome.reinstates);
+}
+
+function writeChange(writer: ByteWriter, { id, asset, min, max, status, metadata, budget, budgetGroups = NONE }: OutcomeChange): void {
+  const values = [id, asset, min, max, unlessZero(status), metadata];
+  const budgetValues = budget && budgetFields(budget);
+  const budgetBytes = budgetValues === undefined ? 0 : bytesField(messageBytes(budgetValues));
+  writeHeader(
+    writer,
+    7,
+    budgetGroups.reduce((bytes, group) => bytes + textBytes(group), messageBytes(values) + budgetBytes),
+  );
+  writeFields(writer, values);
+  if (budgetValues !== undefined) writeMessage(writer, 7, budgetValues);
+  for (const group of budgetGroups) writeText(writer, 8, group);
 }
 
 function writeReferences(writer: ByteWriter, field: number, references: readonly TransactionRef[]): void {

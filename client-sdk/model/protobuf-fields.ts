@@ -51,11 +51,21 @@ export function writeOptionalNumber(writer: ByteWriter, field: number, value: nu
   writer.varint(value);
 }
 
-/** Writes a message whose fields are numbered from 1. It omits those that are `undefined` or empty. */
-export function writeMessage(writer: ByteWriter, field: number, values: readonly (ByteString | number | undefined)[]): void {
+/** The fields of a message, numbered from 1. Those that are `undefined` or empty are omitted. */
+type FieldValues = readonly (ByteString | number | undefined)[];
+
+export function writeMessage(writer: ByteWriter, field: number, values: FieldValues): void {
+  writeHeader(writer, field, messageBytes(values));
+  writeFields(writer, values);
+}
+
+export function messageBytes(values: FieldValues): number {
   let length = 0;
   for (const value of values) if (value !== undefined) length += typeof value === 'string' ? textBytes(value) : 1 + varintBytes(value);
-  writeHeader(writer, field, length);
+  return length;
+}
+
+export function writeFields(writer: ByteWriter, values: FieldValues): void {
   for (let at = 0; at < values.length; at++) {
     const value = values[at];
     if (typeof value === 'string') writeText(writer, at + 1, value);

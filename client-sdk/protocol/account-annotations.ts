@@ -64,5 +64,7 @@ function changeOf(change: OutcomeChange) {
     max: balanceLimit.decode(change.max, 'max'),
     status: status.decode(change.status, 'status'),
     metadata: textOfBytes(change.metadata),
+    ...(change.budget && { budget: change.budget }),
+    ...(change.budgetGroups && { budgetGroups: change.budgetGroups.map(textOfBytes) }),
   };
 }

@@ -1,6 +1,13 @@
 // The rules that relate several fields of an account operation, for the SDK and the parser. Each returns a message.
 import type { LegSource } from '../model/account-operations.gen.ts';
-import { type FieldValues, GRANT_PATTERN_BYTES_MAX, GRANT_PATTERNS_MAX, LEG_SOURCES_MAX, type Quote } from './account-fields.ts';
+import {
+  BUDGET_GROUPS_MAX,
+  type FieldValues,
+  GRANT_PATTERN_BYTES_MAX,
+  GRANT_PATTERNS_MAX,
+  LEG_SOURCES_MAX,
+  type Quote,
+} from './account-fields.ts';
 import { textOfBytes } from './messages-accounts.ts';
 
 const WRITE_RIGHTS = ['debit', 'credit', 'manage', 'force', 'reverseKeys'];
@@ -20,6 +27,15 @@ export function checkSources({ from, to, sources }: FieldValues, quote: Quote): 
   const repeated = ids.find((id, at) => id === to || ids.indexOf(id) < at);
   return (
     repeated && `${JSON.stringify(textOfBytes(repeated))} occurs twice in ${quote('sources')} and ${quote('to')}: they must all differ`
+  );
+}
+
+export function checkGroups({ id, budgetGroups = [] }: FieldValues, quote: Quote): string | undefined {
+  const ids = budgetGroups as readonly string[];
+  if (ids.length > BUDGET_GROUPS_MAX) return `${quote('budgetGroups')} has ${ids.length} accounts: expected at most ${BUDGET_GROUPS_MAX}`;
+  const repeated = ids.find((group, at) => group === id || ids.indexOf(group) < at);
+  return (
+    repeated && `${JSON.stringify(textOfBytes(repeated))} occurs twice in ${quote('budgetGroups')} and ${quote('id')}: they must all differ`
   );
 }
 

@@ -2,6 +2,7 @@
 // has the descriptions.
 
 import type { AmountBounds, LegSource } from '../model/account-operations.gen.ts';
+import type { Budget } from '../model/budget.ts';
 import type { ClusterFormat } from '../model/formats.ts';
 import type { WireKey } from './messages.ts';
 import type { ByteString } from './messages-accounts.ts';
@@ -19,6 +20,9 @@ export const NAME_BYTES_MAX = 64;
 export const GRANT_PATTERNS_MAX = 256;
 export const GRANT_PATTERN_BYTES_MAX = 8 * 1024;
 export const LEG_SOURCES_MAX = 16;
+export const BUDGET_GROUPS_MAX = 4;
+/** The form of an IANA name. It excludes offsets, which only some versions of Node.js accept. */
+export const TIME_ZONE_NAME = /^[A-Za-z][\w+/-]{0,63}$/;
 /** No transaction has more legs. */
 export const AMOUNTS_MAX = 0xffff;
 /** The members of a source, which are numbered from 1. */
@@ -35,7 +39,7 @@ export const BOUND_NAMES = ['eq', 'gte', 'lte'] as const;
  * is always optional, and false equals absent. A `duration` is in milliseconds, and a `time` in milliseconds since
  * 1970. A `key` is an idempotency key. `bounds` are one to three signed amounts. `patterns` are a list of account ids
  * and prefixes, `names` a list of key prefixes, and `tagNames` a list of tag names. An empty one equals absent.
- * `amounts` and `sources` are lists that must not be empty.
+ * `amounts` and `sources` are lists that must not be empty. `groups` are account ids, and differ from absent if empty.
  */
 export type FieldType =
   | 'accountId'
@@ -52,6 +56,8 @@ export type FieldType =
   | 'signedAmount'
   | 'bounds'
   | 'limit'
+  | 'budget'
+  | 'groups'
   | 'metadata'
   | 'flag'
   | 'duration'
@@ -67,6 +73,7 @@ export type FieldValue =
   | boolean
   | WireKey
   | AmountBounds
+  | Budget
   | readonly bigint[]
   | readonly LegSource[]
   | null
@@ -163,7 +170,7 @@ export function isRequired(field: FieldDescription): boolean {
   return field.type !== 'flag' && field.optional === undefined && field.default === undefined;
 }
 
-const MONEY_TYPES: readonly Field['type'][] = ['amount', 'amounts', 'signedAmount', 'sources', 'bounds', 'limit'];
+const MONEY_TYPES: readonly Field['type'][] = ['amount', 'amounts', 'signedAmount', 'sources', 'bounds', 'limit', 'budget', 'groups'];
 
 /** Whether omitting the field can lift a limit on money. An empty value is then a mistake, also in its members. */
 export function limitsMoney(field: FieldDescription): boolean {

@@ -2,6 +2,7 @@
 // description. rpc/protocol/leg-scanner.ts has the fast parser.
 import { isUtf8 } from 'node:buffer';
 import type { AmountBounds, LegSource } from '../model/account-operations.gen.ts';
+import { BUDGET_PERIODS, type Budget, budgetOfFields } from '../model/budget.ts';
 import {
   ACCOUNT_AMOUNT_MAX,
   ACCOUNT_ID_BYTES_MAX,
@@ -10,6 +11,7 @@ import {
   ASSET_BYTES_MAX,
   absentValue,
   BOUND_NAMES,
+  BUDGET_GROUPS_MAX,
   COUNT_VALUE_MAX,
   type Field,
   type FieldValue,
@@ -25,6 +27,7 @@ import {
   numberedValues,
   protoName,
   SOURCE_NAMES,
+  TIME_ZONE_NAME,
   withTypesFirst,
 } from './account-fields.ts';
 import { byOperation, OPERATION_FIELDS, OPERATIONS, type OperationKind } from './account-operations.ts';
@@ -39,6 +42,10 @@ const GENERATED_TAG = tag(1, WIRE_BYTES);
 const NAMED_TAG = tag(2, WIRE_BYTES);
 /** Bounds and sources are both messages of three strings. */
 const MEMBER_TAGS = [1, 2, 3].map((number) => tag(number, WIRE_BYTES));
+/** The strings of a budget. It and a list of groups end with the flag `none`. */
+const BUDGET_TAGS = [1, 2, 3, 4].map((number) => tag(number, WIRE_BYTES));
+const GROUP_TAG = tag(1, WIRE_BYTES);
+const NONE_TAGS = { budget: tag(5, WIRE_VARINT), groups: tag(2, WIRE_VARINT) };
 const AMOUNT = /^(?:0|[1-9][0-9]{0,38})$/;
 const SIGNED_AMOUNT = /^(?:0|-?[1-9][0-9]{0,38})$/;
 
@@ -75,9 +82,9 @@ class Occurrences {
   readonly #values: (number | undefined)[] = [];
   readonly #ends: (number | undefined)[] = [];
   readonly #keyTags: (number | undefined)[] = [];
-  /** The items of a list, the three members of bounds, or those of one source after another. */
+  /** The items of a list, the members of bounds or of a budget, or those of one source after another. */
   readonly #lists: (ByteString[] | undefined)[] = [];
-  /** The names of the members of bounds or sources that are present but empty, by their place. */
+  /** The names of the members of bounds, sources or a budget that are present but empty, by their place. */
   readonly emptyMembers = new Map<string, string>();
 
   constructor(layout: Layout, bytes: Uint8Array) {
@@ -93,6 +100,7 @@ class Occurrences {
       if (field.type === 'key') this.#mergeKey(reader.field(), field);
       else if (field.type === 'bounds') this.#mergeMembers(reader.field(), field, 0);
       else if (field.type === 'sources') this.#mergeMembers(reader.field(), field, this.list(field).length);
+      else if (field.type === 'budget' || field.type === 'groups') this.#mergeRemovable(reader.field(), field, NONE_TAGS[field.type]);
       else if (isList(field)) this.#appendItem(reader.view(), field);
       else if (!isVarint(field)) this.#readText(reader, field);
       else this.#values[field.number] = field.type === 'flag' ? Number(reader.boolean()) : reader.varint();
@@ -137,6 +145,26 @@ class Occurrences {
     }
   }
 
+  /** Merges a budget or groups. Their flag `none` becomes the value of the field. */
+  #mergeRemovable(reader: WireReader, field: Field, noneTag: number): void {
+    const members = this.list(field);
+    this.#lists[field.number] = members;
+    while (!reader.isAtEnd) {
+      const memberTag = reader.varint();
+      if (memberTag === noneTag) this.#values[field.number] = Number(reader.boolean());
+      else if (field.type === 'groups' && memberTag === GROUP_TAG) {
+        if (members.length === BUDGET_GROUPS_MAX) throw new WireError(`${quoted(field)} has more than ${BUDGET_GROUPS_MAX} accounts`);
+        this.#appendItem(reader.view(), field);
+      } else if (field.type === 'budget' && BUDGET_TAGS.includes(memberTag)) {
+        const at = BUDGET_TAGS.indexOf(memberTag);
+        members[at] = latin1(checkUtf8(field, reader.view()));
+        const name = `${field.name}.${BUDGET_PERIODS[at]}`;
+        if (members[at] === '' && at < BUDGET_PERIODS.length) this.emptyMembers.set(name, name);
+        else this.emptyMembers.delete(name);
+      } else throw unknownField(quoted(field), memberTag);
+    }
+  }
+
   #appendItem(bytes: Uint8Array, field: Field): void {
     const items = this.list(field);
     this.#lists[field.number] = items;
@@ -149,7 +177,7 @@ class Occurrences {
   /** An empty string and the enum value 0 are absent too. */
   isAbsent(field: Field): boolean {
     const { number, type } = field;
-    if (type === 'bounds' || isList(field)) return this.#lists[number] === undefined;
+    if (type === 'bounds' || type === 'budget' || type === 'groups' || isList(field)) return this.#lists[number] === undefined;
     const value = this.#values[number];
     return value === undefined || (type === 'enum' && value === 0) || (type !== 'key' && value === this.#ends[number]);
   }
@@ -275,6 +303,10 @@ function parsedValue(field: Field, found: Occurrences): FieldValue {
       const text = latin1(found.view(field));
       return text === NO_LIMIT ? null : parseSigned(field, text, '"none", or ');
     }
+    case 'budget':
+      return isNone(field, found) ? null : parseBudget(field, found.list(field));
+    case 'groups':
+      return isNone(field, found) ? [] : found.list(field);
     case 'flag':
       return found.varint(field) === 1;
     case 'count': {
@@ -329,6 +361,22 @@ function parseBounds(field: Field, texts: readonly ByteString[]): AmountBounds {
   if (!texts.some((text) => text !== '')) throw new WireError(`${quoted(field)} is empty: set ${listed(BOUND_NAMES, 'or')}`);
   const [eq, gte, lte] = BOUND_NAMES.map((name, at) => (texts[at] ? parseSigned({ name: `${field.name}.${name}` }, texts[at]) : undefined));
   return { eq, gte, lte };
+}
+
+/** An empty message is invalid, because a program that forgot to fill it would remove a limit. */
+function isNone(field: Field, found: Occurrences): boolean {
+  const hasMembers = found.list(field).some((member) => member !== '');
+  if (hasMembers === (found.varint(field) === 1)) throw new WireError(`${quoted(field)} needs either \`none\` or its other fields`);
+  return !hasMembers;
+}
+
+function parseBudget(field: Field, texts: readonly ByteString[]): Budget {
+  const budget = budgetOfFields(texts, (digits, period) => parseAmount({ name: `${field.name}.${period}` }, digits));
+  if (!BUDGET_PERIODS.some((period) => period in budget))
+    throw new WireError(`${quoted(field)} has no amount: set ${listed(BUDGET_PERIODS, 'or')}`);
+  if (!TIME_ZONE_NAME.test(budget.timeZone))
+    throw new WireError(`\`${field.name}.time_zone\` is ${shown(budget.timeZone)}: expected an IANA name, such as Asia/Tokyo`);
+  return budget;
 }
 
 function parseSources(members: readonly ByteString[]): LegSource[] {

@@ -1,5 +1,6 @@
 // Writes the canonical encoding of account operations (client.proto, `AccountOperation`), from their description.
 import type { AmountBounds, LegSource } from '../model/account-operations.gen.ts';
+import { type Budget, budgetFields } from '../model/budget.ts';
 import { BOUND_NAMES, type Field, type FieldValue, NO_LIMIT, numberedValues, SOURCE_NAMES } from './account-fields.ts';
 import { hasOnlyPackedFields, OPERATION_FIELDS, OPERATIONS } from './account-operations.ts';
 import { zigzag } from './account-tags.ts';
@@ -42,6 +43,10 @@ function encoded(field: Field, operation: WireAccountOperation): Encoded {
       return nestedMessage(BOUND_NAMES.map((name) => (value as AmountBounds)[name]));
     case 'limit':
       return String(value ?? NO_LIMIT);
+    case 'budget':
+      return value === null ? trueField(5) : nestedMessage(budgetFields(value as Budget));
+    case 'groups':
+      return (value as readonly ByteString[]).map((id) => nestedField(1, id)).join('') || trueField(2);
     case 'flag':
       return value ? 1 : undefined;
     case 'count':
@@ -67,6 +72,10 @@ function nestedMessage(members: readonly (ByteString | bigint | undefined)[]): B
 function nestedField(number: number, text: ByteString): ByteString {
   const length = text.length < 0x80 ? [text.length] : [0x80 | (text.length & 0x7f), text.length >> 7];
   return text === '' ? '' : String.fromCharCode(tag(number, WIRE_BYTES), ...length) + text;
+}
+
+function trueField(number: number): ByteString {
+  return String.fromCharCode(tag(number, WIRE_VARINT), 1);
 }
 
 function fieldsBytes(operation: WireAccountOperation): number {

@@ -3,7 +3,7 @@
 // docs/internals/accounts.md has the steps for a new field.
 
 import type { AccountCaptureExcess, AccountStatus } from '../model/account-operations.gen.ts';
-import { checkAtLeast, checkGrant, checkRefund, checkSources } from './account-field-checks.ts';
+import { checkAtLeast, checkGrant, checkGroups, checkRefund, checkSources } from './account-field-checks.ts';
 import { type Enumeration, type Field, type FieldDescription, fieldsOf, isSet, type OperationDescription } from './account-fields.ts';
 import type { WireLeg } from './messages-accounts.ts';
 
@@ -99,7 +99,8 @@ const OPEN: OperationDescription = {
   defaultType: 'ledgerline.account.open',
   input: 'AccountOpen',
   doc: 'An account to open.',
-  protoDoc: 'Changes nothing if the account has the same asset, and has or was opened with the same limits.',
+  protoDoc:
+    'Changes nothing if the account has the same asset, and has or was opened with the same limits, and with the budget and the groups that the operation names.',
   fields: {
     id: {
       number: 1,
@@ -143,7 +144,22 @@ const OPEN: OperationDescription = {
       protoDoc: 'A JSON object of at most 1,024 bytes. Empty: {}.',
       httpDoc: null,
     },
+    budget: {
+      number: 6,
+      format: 6,
+      type: 'budget',
+      optional: true,
+      doc: 'The most that the account, and the accounts that have it as a group, may spend in a day, a week or a month. Default: none.',
+    },
+    budgetGroups: {
+      number: 7,
+      format: 6,
+      type: 'groups',
+      optional: true,
+      doc: 'Up to four other accounts with the same asset, against whose budgets its spending also counts. Default: none.',
+    },
   },
+  check: checkGroups,
 };
 
 const UPDATE: OperationDescription = {
@@ -186,7 +202,26 @@ const UPDATE: OperationDescription = {
       doc: 'A JSON object of at most 1 KiB that replaces all existing metadata.',
       httpDoc: null,
     },
+    budget: {
+      number: 6,
+      format: 6,
+      type: 'budget',
+      optional: true,
+      doc: 'Replaces the whole budget, or removes it with `null`. A kind of period that stays keeps what is used.',
+      protoDoc: 'Replaces the whole budget. A kind of period that stays keeps what is used.',
+      httpDoc: 'Replaces the whole budget, or removes it with `none`. A kind of period that stays keeps what is used.',
+    },
+    budgetGroups: {
+      number: 7,
+      format: 6,
+      type: 'groups',
+      optional: true,
+      doc: 'Replaces all groups. An empty list removes them.',
+      protoDoc: 'Replaces all groups.',
+      httpDoc: 'Replaces all groups, or removes them with `none`.',
+    },
   },
+  check: checkGroups,
 };
 
 const HOLD: OperationDescription = {

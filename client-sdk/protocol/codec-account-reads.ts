@@ -1,5 +1,6 @@
 // The messages of ReadAccounts and ScanAccounts.
 
+import { type Budget, DEFAULT_TIME_ZONE } from '../model/budget.ts';
 import { balanceLimit, loggedTags, requestedTags, status, transactionRef } from './account-annotations.ts';
 import { HOLD_STATES } from './account-outcome.ts';
 import { answer, hasMoreElements, key, refused, request, response } from './codec-parts.ts';
@@ -49,6 +50,19 @@ function ifFound<T>(field: Field<T>, marker: string): Field<T | undefined> {
   };
 }
 
+const periodAmount = omitted(optional(amount));
+const periodAmounts = { day: periodAmount, week: periodAmount, month: periodAmount };
+const budget = optionalKey(
+  optional(
+    convert(message({ ...periodAmounts, timeZone: string, none: bool }), {
+      decode: ({ none: _, ...fields }): Budget => ({ ...fields, timeZone: fields.timeZone || DEFAULT_TIME_ZONE }),
+      encode: (value) => ({ ...value, none: false }),
+    }),
+  ),
+);
+const budgetGroups = optionalKey(nonDefault(repeated(byteString)));
+const budgetUsed = optionalKey(optional(message(periodAmounts)));
+
 /** An empty `metadata` stands for `{}`. */
 const accountFields = message({
   id: byteString,
@@ -61,6 +75,9 @@ const accountFields = message({
   max: balanceLimit,
   status,
   metadata: byteString,
+  budget,
+  budgetGroups,
+  budgetUsed,
 });
 const account = unrolled(accountFields, {
   encode: (value) => ({
@@ -74,6 +91,9 @@ const account = unrolled(accountFields, {
     max: balanceLimit.encode(value.max, 'max'),
     status: status.encode(value.status, 'status'),
     metadata: textOfBytes(value.metadata),
+    budget: budget.encode(value.budget, 'budget'),
+    budgetGroups: budgetGroups.encode(value.budgetGroups, 'budget_groups'),
+    budgetUsed: budgetUsed.encode(value.budgetUsed, 'budget_used'),
   }),
   decode: (wire) => ({
     id: byteString.decode(wire.id, 'id'),
@@ -86,6 +106,9 @@ const account = unrolled(accountFields, {
     max: balanceLimit.decode(wire.max, 'max'),
     status: status.decode(wire.status, 'status'),
     metadata: byteString.decode(wire.metadata, 'metadata'),
+    budget: budget.decode(wire.budget ?? undefined, 'budget'),
+    budgetGroups: budgetGroups.decode(wire.budgetGroups, 'budget_groups'),
+    budgetUsed: budgetUsed.decode(wire.budgetUsed ?? undefined, 'budget_used'),
   }),
 });
 export type WireAccountState = ValueOf<typeof account>;

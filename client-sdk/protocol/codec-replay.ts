@@ -1,6 +1,6 @@
 // The messages of Replay, with which `ledgerline reconcile` commits the transactions of a replaced log.
 import { answer, request, response } from './codec-parts.ts';
-import { codec, message, repeated, type ValueOf } from './description.ts';
+import { codec, message, nonDefault, omitted, optionalKey, repeated, type ValueOf } from './description.ts';
 import { bytes, uint32, uint64 } from './fields.ts';
 import { v1 } from './generated.ts';
 
@@ -14,6 +14,7 @@ const item = message({
   sharedRefunds: repeated(uint32),
   timestamp: uint64,
   earlier: repeated(message({ offset: uint64, mutations: bytes, outcome: bytes })),
+  countedAt: optionalKey(omitted(nonDefault(uint64))),
 });
 export type ReplayItem = ValueOf<typeof item>;
 

@@ -7,6 +7,7 @@ export {
   ACCOUNT_ID_BYTES_MAX,
   ACCOUNT_METADATA_BYTES_MAX,
   ASSET_BYTES_MAX,
+  BUDGET_GROUPS_MAX,
   COUNT_VALUE_MAX,
   type Enumeration,
   type FieldDescription,

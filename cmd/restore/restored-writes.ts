@@ -48,6 +48,6 @@ function isExpiry(row: BatchRow, timestamp: number): boolean {
     holds.every(
       ({ state, expiresAt }) => (state === 'expired' || state === 'released') && expiresAt !== undefined && expiresAt <= timestamp,
     ) &&
-    posted.mutations().every(({ kind }) => kind === 'change' || kind === 'revision')
+    posted.mutations().every(({ kind }) => kind === 'change' || kind === 'revision' || kind === 'counts')
   );
 }

@@ -523,6 +523,8 @@ async function startNode(
     id,
     genesis,
     clusterFormat: () => format.current,
+    // A failure is logged, and the next applied entry retries.
+    onUnmarkedData: (needed) => void format.raise(needed, `the log holds data of format ${needed}`).catch(() => undefined),
     joined: directory.joined,
     introduce: (address, timeoutMs) => formingDriver.ask(address, timeoutMs),
     onMembersChanged: () => peers.membersChanged(),

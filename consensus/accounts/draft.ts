@@ -6,10 +6,11 @@ import type { Link, OutcomeLeg } from '#model/outcome.js';
 import type { ByteString, EncodedTags, GrantFields, HoldState, OtherKey } from '../vocabulary/accounts.ts';
 import { defined } from '../vocabulary/assert.ts';
 import type { Mutation, ReversalStep } from '../vocabulary/effects.ts';
+import { type Count, encodeCounts, isBudgeted } from './budgets.ts';
 import { Grant } from './grant.ts';
 import type { EndedHold, Hold } from './holds.ts';
 import { REVERSED, type ReversalState } from './reversal-state.ts';
-import type { Settings } from './settings.ts';
+import { type Settings, withCounts } from './settings.ts';
 import type { Account } from './table-view.ts';
 
 /** The fields of an account that the rules use. */
@@ -108,6 +109,11 @@ export class Draft {
   grants: Map<ByteString, Grant | undefined> | undefined;
   /** Set if the transaction closes a period. */
   closedBefore: number | undefined;
+  hasPlacedHold = false;
+  /** The groups whose counts it changes, and that it does not use otherwise. They are not part of the outcome. */
+  groups: Map<ByteString, AccountState> | undefined;
+  /** The accounts whose counts it changes, or whose budget or groups it sets. */
+  #counted: Set<ByteString> | undefined;
   readonly #base: DraftBase;
   #byId: Map<ByteString, DraftAccount> | undefined;
 
@@ -119,14 +125,18 @@ export class Draft {
   account(id: ByteString): DraftAccount | undefined {
     const touched = this.#findTouched(id);
     if (touched !== undefined) return touched;
-    const state = this.#base.account(id);
+    const state = this.groups?.get(id) ?? this.#base.account(id);
+    this.groups?.delete(id);
     return state === undefined ? undefined : this.#add(state, false);
   }
 
   accountAt(number: number): DraftAccount {
+    return defined(this.account(this.idOf(number)), 'the account with a known number');
+  }
+
+  idOf(number: number): ByteString {
     const { accountCount } = this.#base;
-    const id = number < accountCount ? this.#base.idOf(number) : defined(this.created?.[number - accountCount], 'a created account');
-    return defined(this.account(id), 'the account with a known number');
+    return number < accountCount ? this.#base.idOf(number) : defined(this.created?.[number - accountCount], 'a created account');
   }
 
   hold(digest: ByteString): Hold | EndedHold | undefined {
@@ -144,7 +154,11 @@ export class Draft {
 
   /** Like `account`, but does not add it to the outcome. */
   peek(id: ByteString): AccountState | undefined {
-    return this.#findTouched(id) ?? this.#base.account(id);
+    return this.#findTouched(id) ?? this.groups?.get(id) ?? this.#base.account(id);
+  }
+
+  peekAt(number: number): AccountState {
+    return defined(this.peek(this.idOf(number)), 'the account with a known number');
   }
 
   /** The account must exist before this transaction. */
@@ -165,6 +179,33 @@ export class Draft {
     account.settings = settings;
     this.mutations.push({ kind: 'update', account: account.number, settings: settings.encoded });
     this.changes.push({ id: account.id, settings });
+  }
+
+  /** `owner` must be the current state of the account. */
+  setCounts(owner: AccountState, counts: readonly Count[]): void {
+    const settings = withCounts(owner.settings, counts);
+    const touched = this.#findTouched(owner.id);
+    if (touched !== undefined) touched.settings = settings;
+    else {
+      this.groups ??= new Map();
+      this.groups.set(owner.id, { ...owner, settings });
+    }
+    this.markCounted(owner.id);
+  }
+
+  /** Includes the account in `logCounts`. */
+  markCounted(id: ByteString): void {
+    this.#counted ??= new Set();
+    this.#counted.add(id);
+  }
+
+  /** Adds the mutations of the changed counts. Call it once, after the last operation. */
+  logCounts(time: number): void {
+    if (this.#counted === undefined) return;
+    for (const id of this.#counted) {
+      const { number, settings } = defined(this.peek(id), 'a counted account');
+      this.mutations.push({ kind: 'counts', account: number, time, counts: encodeCounts(settings.budgets.counts) });
+    }
   }
 
   /** Whether earlier transactions have closed the period of this value date. */
@@ -209,6 +250,7 @@ export class Draft {
   }
 
   placeHold(hold: Hold): void {
+    this.hasPlacedHold = true;
     this.mutations.push({ kind: 'hold', hold });
     this.#setHold(hold, hold, { reserves: hold.amount, reported: hold.amount });
   }
@@ -217,6 +259,7 @@ export class Draft {
     const adjusted = { ...hold, amount, expiresAt };
     this.mutations.push({ kind: 'revision', digest: hold.digest, state: 'open', amount, captured: 0n, expiresAt });
     this.#setHold(adjusted, adjusted, { reserves: amount - hold.amount, reported: amount });
+    this.#free(hold, hold.amount - amount);
   }
 
   /** `captured` is posted separately, and may exceed the hold. Unless the hold stays open, the rest is released. */
@@ -227,6 +270,7 @@ export class Draft {
     const after = state === 'open' ? { ...hold, amount } : { state, placedAt, endedAt: this.offset, isCleared: false, last: hold };
     this.mutations.push({ kind: 'revision', digest, state, amount, captured, expiresAt });
     this.#setHold(hold, after, { reserves: amount - hold.amount, reported: rest });
+    this.#free(hold, rest - amount);
     return after;
   }
 
@@ -270,6 +314,26 @@ export class Draft {
     const state = 'state' in after ? after.state : 'open';
     this.holdChanges ??= [];
     this.holdChanges.push({ id: hold.id, from: from.position, to: to.position, state, amount: reported, expiresAt: hold.expiresAt });
+  }
+
+  /** Returns what a hold frees, if anything, to the counts that include its placement. */
+  #free({ from, placedAt }: Hold, amount: bigint): void {
+    if (amount <= 0n) return;
+    const payer = this.accountAt(from);
+    const { budgets } = payer.settings;
+    if (!isBudgeted(budgets)) return;
+    const groups = budgets.groups.filter(({ joinedAt }) => joinedAt <= placedAt).map(({ account }) => this.peekAt(account));
+    // A count is below the amount only after it has stopped at the largest value.
+    const reduced = (count: Count): Count => ({ ...count, used: count.used > amount ? count.used - amount : 0n });
+    const includesHold = ({ since }: Count): boolean => since <= placedAt;
+    for (const owner of [payer, ...groups]) {
+      const { counts } = owner.settings.budgets;
+      if (counts.some(includesHold))
+        this.setCounts(
+          owner,
+          counts.map((count) => (includesHold(count) ? reduced(count) : count)),
+        );
+    }
   }
 
   #findTouched(id: ByteString): DraftAccount | undefined {

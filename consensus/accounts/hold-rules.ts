@@ -4,6 +4,7 @@ import { byteString } from '#model/bytes.js';
 import type { ByteString, HoldId } from '../vocabulary/accounts.ts';
 import { assert, defined } from '../vocabulary/assert.ts';
 import { type Mutation, placementIn, tagsIn } from '../vocabulary/effects.ts';
+import { checkSpending, countSpending, withinBudgets } from './budget-rules.ts';
 import { checkHoldId, checkRight, type Movement, movementBetween } from './grant-checks.ts';
 import { type EndedHold, type Hold, isDue } from './holds.ts';
 import { checkMovement, checkNotClosed, largestAllowed } from './movement-checks.ts';
@@ -77,12 +78,13 @@ function hold(operation: OperationOf<'hold'>, context: RuleContext): Failure | u
   if (from === undefined) return declined('UNKNOWN_ACCOUNT', operation.from);
   const to = draft.account(operation.to);
   if (to === undefined) return declined('UNKNOWN_ACCOUNT', operation.to);
-  const amount = upTo ? largestAllowed(from, to, operation.amount) : operation.amount;
-  const failure = checkMovement(from, to, upTo && amount < atLeast ? atLeast : amount);
+  const amount = upTo ? withinBudgets(from, largestAllowed(from, to, operation.amount), context) : operation.amount;
+  const failure = checkSpending(from, to, upTo && amount < atLeast ? atLeast : amount, context);
   if (failure !== undefined) return failure;
   const expiresAt = expiresInMs === undefined ? expiryOf(operation) : timestamp + expiresInMs;
   const [digest, id] = [byteString(operation.hold.digest), operation.hold.id];
   draft.placeHold({ digest, id, from: from.number, to: to.number, amount, expiresAt, placedAt: draft.offset, tags: '' });
+  countSpending(from, amount, context);
   return undefined;
 }
 
@@ -93,14 +95,15 @@ function adjust(operation: OperationOf<'adjust'>, context: RuleContext): Failure
   if (typeof held === 'string' || 'reason' in held) return held;
   const amount = held.amount + by;
   if (amount < 0n) return declined('EXCEEDS_HOLD');
-  const failure = by > 0n ? checkMovement(draft.accountAt(held.from), draft.accountAt(held.to), by) : undefined;
+  const failure = by > 0n ? checkSpending(draft.accountAt(held.from), draft.accountAt(held.to), by, context) : undefined;
   if (failure !== undefined) return failure;
+  if (by > 0n) countSpending(draft.accountAt(held.from), by, context);
   if (by < 0n && amount === 0n) draft.changeHold(held, 'released', 0n);
   else draft.adjustHold(held, { amount, expiresAt: expiryOf(operation) ?? held.expiresAt });
   return undefined;
 }
 
-/** For the held amount, limits, overflow and `frozen` were checked when it was reserved. */
+/** For the held amount, limits, budgets, overflow and `frozen` were checked when it was reserved. */
 function capture(operation: OperationOf<'capture'>, context: RuleContext): Failure | undefined {
   const { draft, lookups, grant } = context;
   const force = operation.excess === 'forced';
@@ -116,8 +119,11 @@ function capture(operation: OperationOf<'capture'>, context: RuleContext): Failu
   if (amount > held.amount && operation.excess === undefined) return declined('EXCEEDS_HOLD');
   const from = draft.accountAt(held.from);
   const to = draft.accountAt(held.to);
-  const failure = amount > held.amount ? checkMovement(from, to, amount - held.amount, { force, grant }) : checkNotClosed(from, to);
+  const excess = amount - held.amount;
+  const checkExcess = () => (force ? checkMovement(from, to, excess, { force, grant }) : checkSpending(from, to, excess, context));
+  const failure = excess > 0n ? checkExcess() : checkNotClosed(from, to);
   if (failure !== undefined) return failure;
+  if (excess > 0n) countSpending(from, excess, context);
   draft.changeHold(held, keepRest && amount < held.amount ? 'open' : 'captured', amount);
   draft.post(from, to, amount, { isForced: force });
   return undefined;
@@ -154,6 +160,7 @@ function clearLate(operation: OperationOf<'capture'>, found: Hold | EndedHold, c
   draft.attempts.push({ from: from.id, to: to.id, amount });
   const failure = checkMovement(from, to, amount, { force: true, grant: context.grant });
   if (failure !== undefined) return failure;
+  if (amount > 0n) countSpending(from, amount, context);
   draft.clearHold(held, ended, amount);
   draft.post(from, to, amount, { isForced: true });
   return undefined;

@@ -4,7 +4,7 @@
 import type { Annotations } from '#model/annotations.js';
 import { ByteWriter, bytesOf } from '#model/bytes.js';
 import { beginEffects, EFFECTS_HEADER_BYTES, endEffects } from '#model/effects-layout.js';
-import { emptyOutcome, type Outcome, writeAnnotations, writeMovements } from '#model/outcome.js';
+import { emptyOutcome, NONE, type Outcome, writeAnnotations, writeMovements } from '#model/outcome.js';
 import { writeHeader } from '#model/protobuf-fields.js';
 import type { Decline } from '../vocabulary/accounts.ts';
 import { defined } from '../vocabulary/assert.ts';
@@ -29,7 +29,10 @@ export function acceptedTransaction(submission: Submission, draft: Draft, annota
     if (mutation.kind === 'revision') annotationBytes += REVISION_EXTRA_BYTES;
   }
   const outcomeAt = writer.length;
-  annotationBytes += writeOutcome(draftOutcome(draft), annotations);
+  const outcome = draftOutcome(draft);
+  annotationBytes += writeOutcome(outcome, annotations);
+  // Neither the request nor the mutations bound the ids of groups, so they count towards the size of the row.
+  for (const { budgetGroups = NONE } of outcome.changed) for (const id of budgetGroups) annotationBytes -= id.length;
   // A batch with an empty outcome is invalid. An unauthenticated change of a grant therefore gets an empty `caller`.
   if (writer.length === outcomeAt) writeHeader(writer, 5, 0);
   const { key, content, seen, locks, hasDeltas, bytes } = submission;

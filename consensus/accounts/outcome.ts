@@ -12,7 +12,8 @@ export const VOID_TYPE = 'ledgerline.void';
 export const EXPIRY_TYPE = 'ledgerline.account.expire';
 
 /** The outcome of an accepted request, without its caller, value date and tags. */
-export function draftOutcome({ accounts, mutations, holdChanges, changes, links, closedBefore }: Draft): Outcome {
+export function draftOutcome(draft: Draft): Outcome {
+  const { accounts, mutations, holdChanges, changes, links, closedBefore } = draft;
   const outcome = emptyOutcome();
   outcome.accounts = accounts.map(({ id, debits, credits, isCreated, settings }) => ({
     id,
@@ -28,13 +29,15 @@ export function draftOutcome({ accounts, mutations, holdChanges, changes, links,
   outcome.legs = legs;
   if (holdChanges !== undefined) outcome.holds = holdChanges;
   if (changes !== undefined) {
-    outcome.changed = Array.from(changes, ({ id, settings: { asset, min, max, status, metadata } }) => ({
+    outcome.changed = Array.from(changes, ({ id, settings: { asset, min, max, status, metadata, budgets } }) => ({
       id,
       asset,
       min: `${min ?? ''}`,
       max: `${max ?? ''}`,
       status: ACCOUNT_STATUSES.indexOf(status),
       metadata,
+      ...(budgets.budget && { budget: budgets.budget }),
+      ...(budgets.groups.length > 0 && { budgetGroups: budgets.groups.map(({ account }) => draft.idOf(account)) }),
     }));
   }
   if (links !== undefined) for (const link of LINKS) outcome[link] = Array.from(links[link] ?? [], ([offset, key]) => ({ key, offset }));

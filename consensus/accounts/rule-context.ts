@@ -3,6 +3,7 @@
 import type { AccountOperation, ByteString, Decline, DeclineReason } from '../vocabulary/accounts.ts';
 import type { Mutation } from '../vocabulary/effects.ts';
 import type { Key } from '../vocabulary/types.ts';
+import type { Calendar } from './calendar.ts';
 import type { Draft } from './draft.ts';
 import type { Grant } from './grant.ts';
 import type { EndedHold } from './holds.ts';
@@ -37,13 +38,15 @@ export interface RuleContext {
   readonly lookups: RuleLookups;
   /** The timestamp of the entry that will hold the transaction. */
   readonly timestamp: number;
+  /** The time at which budgets count the transaction: its timestamp, or the original one of a replay. */
+  readonly calendar: Calendar;
   /** The value date, if the request has one. */
   readonly effectiveAt?: number | undefined;
   /** The rights of the caller, if it is scoped. */
   readonly grant?: Grant | undefined;
   /** The transaction was acknowledged before a restore, possibly by a release that refused fewer refunds. */
   readonly isReplay?: boolean;
-  /** The partition is paused after a restore, so no open hold counts as expired. */
+  /** The partition is paused after a restore, so no open hold counts as expired, and no budget is enforced. */
   readonly isPaused?: boolean;
 }
 
@@ -65,6 +68,7 @@ export type Undecided =
 /** A refusal that may depend on a pending transaction. */
 export type DependentRefusal =
   | 'incomplete-clearing'
+  | 'unknown-zone'
   | 'mixed-original'
   | 'circular-original'
   | 'topped-up-payer'

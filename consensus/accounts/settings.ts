@@ -1,8 +1,14 @@
-// The asset, limits, status and metadata of an account. The table, the log and snapshots all hold the same encoding
-// (log/FORMAT.md, "Account effects"), so accounts with equal settings can share one string.
-import { type ByteReader, byteString } from '#model/bytes.js';
+// The asset, limits, status, budgets and metadata of an account. The table, the log and snapshots all hold the same
+// encoding (log/FORMAT.md, "Account effects"), so accounts with equal settings can share one string.
+import { ByteReader, byteString, bytesOf } from '#model/bytes.js';
 import { ACCOUNT_STATUSES, type AccountStatus, type ByteString } from '../vocabulary/accounts.ts';
-import { defined } from '../vocabulary/assert.ts';
+import { assert, defined } from '../vocabulary/assert.ts';
+import { type Budgets, COUNTS_AT, type Count, encodeBudgets, encodeCounts, isBudgeted, NO_BUDGETS, readBudgets } from './budgets.ts';
+
+/** Set in the status byte if the settings have a section for budgets. */
+const HAS_BUDGETS = 0x80;
+/** The asset and the four limits, which precede that section. */
+const STRINGS = 5;
 
 export interface SettingsFields {
   readonly asset: ByteString;
@@ -15,29 +21,63 @@ export interface SettingsFields {
   readonly maxAtOpening: bigint | null;
   /** JSON text. Empty: `{}`. */
   readonly metadata: ByteString;
+  /** Default: none. */
+  readonly budgets?: Budgets;
 }
 
 export interface Settings extends SettingsFields {
+  readonly budgets: Budgets;
   readonly encoded: ByteString;
-  /** `min` and `max` as numbers, or infinite without a limit. Comparisons with safe integers remain exact. */
+  /**
+   * `min` and `max` as numbers, or infinite without a limit. Comparisons with safe integers remain exact. With a budget
+   * or a group, `lowest` is positive infinity, so that the fast path leaves every debit to the rules.
+   */
   readonly lowest: number;
   readonly highest: number;
 }
 
 export function settingsOf(fields: SettingsFields): Settings {
-  const { asset, status, min, max, minAtOpening, maxAtOpening, metadata } = fields;
-  let encoded = String.fromCharCode(ACCOUNT_STATUSES.indexOf(status));
+  const { asset, status, min, max, minAtOpening, maxAtOpening, metadata, budgets = NO_BUDGETS } = fields;
+  const section = encodeBudgets(budgets);
+  let encoded = String.fromCharCode(ACCOUNT_STATUSES.indexOf(status) | (section === '' ? 0 : HAS_BUDGETS));
   for (const value of [asset, min, max, minAtOpening, maxAtOpening]) {
     const text = `${value ?? ''}`;
     encoded += String.fromCharCode(text.length) + text;
   }
-  return withEncoding(fields, encoded + metadata);
+  return withEncoding(fields, budgets, encoded + section + metadata);
 }
 
-function withEncoding({ asset, status, min, max, minAtOpening, maxAtOpening, metadata }: SettingsFields, encoded: ByteString): Settings {
-  const lowest = min === null ? Number.NEGATIVE_INFINITY : Number(min);
+/** The settings with other counts for the same budget. */
+export function withCounts(settings: Settings, counts: readonly Count[]): Settings {
+  return withEncoding(settings, { ...settings.budgets, counts }, replaceCounts(settings.encoded, encodeCounts(counts)));
+}
+
+export function hasBudgets(encoded: ByteString): boolean {
+  return (encoded.charCodeAt(0) & HAS_BUDGETS) !== 0;
+}
+
+/** Throws unless the new counts have the length of the old ones. */
+export function replaceCounts(encoded: ByteString, counts: ByteString): ByteString {
+  if (!hasBudgets(encoded)) {
+    assert(counts === '', 'an account without a budget has no counts');
+    return encoded;
+  }
+  let at = 1;
+  for (let skipped = 0; skipped < STRINGS; skipped++) at += 1 + encoded.charCodeAt(at);
+  at += COUNTS_AT;
+  assert(encoded.charCodeAt(at - 1) === counts.length, 'an account has the counts of its budget');
+  return encoded.slice(0, at) + counts + encoded.slice(at + counts.length);
+}
+
+function lowestOf(min: bigint | null, budgets: Budgets): number {
+  return isBudgeted(budgets) ? Number.POSITIVE_INFINITY : Number(min ?? Number.NEGATIVE_INFINITY);
+}
+
+function withEncoding(fields: SettingsFields, budgets: Budgets, encoded: ByteString): Settings {
+  const { asset, status, min, max, minAtOpening, maxAtOpening, metadata } = fields;
+  const lowest = lowestOf(min, budgets);
   const highest = max === null ? Number.POSITIVE_INFINITY : Number(max);
-  return { asset, status, min, max, minAtOpening, maxAtOpening, metadata, encoded, lowest, highest };
+  return { asset, status, min, max, minAtOpening, maxAtOpening, metadata, budgets, encoded, lowest, highest };
 }
 
 const DIGIT_ZERO = 0x30;
@@ -50,6 +90,7 @@ export class LazySettings implements Settings {
   readonly max: bigint | null;
   readonly minAtOpening: bigint | null;
   readonly maxAtOpening: bigint | null;
+  readonly budgets: Budgets;
   readonly lowest: number;
   readonly highest: number;
   readonly #bytes: Uint8Array;
@@ -63,13 +104,15 @@ export class LazySettings implements Settings {
     this.#bytes = record.bytes;
     this.#start = record.at;
     this.#end = record.at + length;
-    this.status = defined(ACCOUNT_STATUSES[record.u8()], 'the status of an account');
+    const flags = record.u8();
+    this.status = defined(ACCOUNT_STATUSES[flags & ~HAS_BUDGETS], 'the status of an account');
     this.asset = record.raw(record.u8());
     this.min = readLimit(record);
     this.max = readLimit(record);
     this.minAtOpening = readLimit(record);
     this.maxAtOpening = readLimit(record);
-    this.lowest = Number(this.min ?? Number.NEGATIVE_INFINITY);
+    this.budgets = (flags & HAS_BUDGETS) === 0 ? NO_BUDGETS : readBudgets(record);
+    this.lowest = lowestOf(this.min, this.budgets);
     this.highest = Number(this.max ?? Number.POSITIVE_INFINITY);
     this.#metadataAt = record.at;
   }
@@ -114,12 +157,14 @@ export function decodeSettings(encoded: ByteString): Settings {
   };
   const fields = {
     asset: text(),
-    status: defined(ACCOUNT_STATUSES[encoded.charCodeAt(0)], 'the status of an account'),
+    status: defined(ACCOUNT_STATUSES[encoded.charCodeAt(0) & ~HAS_BUDGETS], 'the status of an account'),
     min: limit(),
     max: limit(),
     minAtOpening: limit(),
     maxAtOpening: limit(),
     metadata: encoded.slice(at),
   };
-  return withEncoding(fields, encoded);
+  if (!hasBudgets(encoded)) return withEncoding(fields, NO_BUDGETS, encoded);
+  const end = at + 2 + encoded.charCodeAt(at) + 256 * encoded.charCodeAt(at + 1);
+  return withEncoding({ ...fields, metadata: encoded.slice(end) }, readBudgets(new ByteReader(bytesOf(encoded.slice(at, end)))), encoded);
 }

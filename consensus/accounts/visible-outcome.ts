@@ -86,12 +86,18 @@ function allowedFields(grant: Grant, outcome: Outcome, showsKey: boolean): Outco
   visible.effectiveAt = outcome.effectiveAt;
   visible.tags = showsKey ? outcome.tags : readableTags(grant, outcome.tags);
   if (showsKey) {
-    visible.decline = outcome.decline;
+    visible.decline = visibleDecline(grant, outcome);
     visible.attempted = outcome.attempted;
     visible.caller = outcome.caller;
     visible.via = outcome.via;
   }
   return visible;
+}
+
+/** The sender may have been allowed to read the owner of a budget that this caller is not. */
+function visibleDecline(grant: Grant, { decline, attempted }: Outcome): Outcome['decline'] {
+  const isHidden = decline?.reason === 'BUDGET_EXCEEDED' && !grant.allows('read', decline.account);
+  return isHidden ? { ...decline, account: attempted?.from ?? '' } : decline;
 }
 
 function readableTags(grant: Grant, tags: EncodedTags): EncodedTags {

@@ -63,6 +63,10 @@ export const DEPENDENT_REFUSALS: Readonly<Record<DependentRefusal, Refusal>> = {
     code: 'INVALID',
     detail: 'the hold was released or has expired, so its late clearing needs `amount` and no `keepRest`',
   }),
+  'unknown-zone': refused({
+    code: 'INVALID',
+    detail: "the leader does not recognize the budget's time zone: pass an IANA name, such as Asia/Tokyo",
+  }),
   'mixed-original': refused({
     code: 'INVALID',
     detail: 'the original contains a reversal, so it can only be undone whole: pass `reinstate` instead of `amount` or `amounts`',

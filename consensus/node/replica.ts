@@ -385,7 +385,11 @@ function isUrgentWrite({ write, replies }: Ready): boolean {
   return write?.append?.source.kind === 'no-op' || replies.some(({ kind }) => kind !== 'append-accepted');
 }
 
-function ledgerOf({ genesis, partition, seed, budget, accountMemory }: PartitionContext, start: StartingPoint, pause: Pause): Ledger {
+function ledgerOf(
+  { genesis, partition, seed, budget, accountMemory, zones }: PartitionContext,
+  start: StartingPoint,
+  pause: Pause,
+): Ledger {
   const isPaused = () => pause.state !== 'resumed';
   const hasAccountsCapacity = accountMemory.admits.bind(accountMemory);
   const options = {
@@ -394,6 +398,7 @@ function ledgerOf({ genesis, partition, seed, budget, accountMemory }: Partition
     seed,
     hasAccountsCapacity,
     isPaused,
+    zones,
   };
   const { snapshot } = start;
   const ledger = snapshot === undefined ? new Ledger(options) : Ledger.restored({ ...options, tables: defined(snapshot.tables, 'tables') });

@@ -1,5 +1,6 @@
 // The account reads that a partition offers to the client port. client.proto documents each request and response.
 
+import type { Budget, PeriodAmounts } from '#model/budget.js';
 import type { Link, TransactionRef } from '#model/outcome.js';
 import type { AccountStatus, ByteString, EncodedTags, GrantFields, HoldId, HoldState, OtherKey } from '../vocabulary/accounts.ts';
 import type { EntryRef, Refusal } from '../vocabulary/types.ts';
@@ -15,6 +16,9 @@ export interface AccountState {
   readonly max: bigint | null;
   readonly status: AccountStatus;
   readonly metadata: ByteString;
+  readonly budget?: Budget | undefined;
+  readonly budgetGroups?: readonly ByteString[] | undefined;
+  readonly budgetUsed?: PeriodAmounts | undefined;
 }
 
 export type LogBound = { readonly kind: 'offset'; readonly offset: number } | { readonly kind: 'time'; readonly time: number };

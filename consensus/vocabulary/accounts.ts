@@ -68,10 +68,15 @@ export function requiredFormat(request: AccountRequest | undefined): ClusterForm
   return formatOfRequest(request);
 }
 
-/** Whether the operation opens an account that may go below zero, or changes a limit or a status. */
+/** Whether the operation opens an account that may go below zero, or changes a limit, a status or a budget. */
 export function setsLimits(operation: AccountOperation): boolean {
   if (operation.kind === 'open') return operation.min === null || operation.min < 0n;
-  return operation.kind === 'update' && (operation.min !== undefined || operation.max !== undefined || operation.status !== undefined);
+  if (operation.kind !== 'update') return false;
+  return operation.min !== undefined || operation.max !== undefined || operation.status !== undefined || namesBudgets(operation);
+}
+
+export function namesBudgets({ budget, budgetGroups }: Extract<AccountOperation, { readonly kind: 'open' | 'update' }>): boolean {
+  return budget !== undefined || budgetGroups !== undefined;
 }
 
 export function isForced(operation: AccountOperation): boolean {

@@ -42,6 +42,7 @@ const KIND_REVOKE = 16;
 const KIND_EXTENDED_GRANT = 17;
 const KIND_STEP = 18;
 const KIND_REFUNDING_GRANT = 19;
+const KIND_COUNTS = 20;
 
 /** How much longer a revision is than a change. */
 export const REVISION_EXTRA_BYTES = 24;
@@ -90,6 +91,8 @@ export type Mutation =
   | ReversalStep
   | { readonly kind: 'open'; readonly id: ByteString; readonly settings: ByteString }
   | { readonly kind: 'update'; readonly account: number; readonly settings: ByteString }
+  /** Replaces the counts in the settings of a budget's owner. `time` is when the transaction was counted. */
+  | { readonly kind: 'counts'; readonly account: number; readonly time: number; readonly counts: ByteString }
   /** Cluster format 3 indexes the transactions of a hold. */
   | { readonly kind: 'hold'; readonly hold: PlacedHold; readonly isIndexed?: boolean }
   | ({ readonly kind: 'change' } & HoldChange)
@@ -116,6 +119,12 @@ export function writeMutation(writer: ByteWriter, mutation: Mutation): void {
     writer.u8(KIND_UPDATE);
     writer.u32(mutation.account);
     writer.text(mutation.settings);
+  } else if (mutation.kind === 'counts') {
+    writer.u8(KIND_COUNTS);
+    writer.u32(mutation.account);
+    writer.u48(mutation.time);
+    writer.u8(mutation.counts.length);
+    writer.raw(mutation.counts);
   } else if (mutation.kind === 'hold') {
     const { digest, from, to, amount, expiresAt, id } = mutation.hold;
     writer.u8(mutation.isIndexed ? KIND_INDEXED_HOLD : KIND_HOLD);
@@ -256,6 +265,8 @@ export function readMutation(reader: ByteReader): Mutation {
       return { kind: 'open', id: reader.text(), settings: reader.text() };
     case KIND_UPDATE:
       return { kind: 'update', account: reader.u32(), settings: reader.text() };
+    case KIND_COUNTS:
+      return { kind: 'counts', account: reader.u32(), time: reader.u48(), counts: reader.raw(reader.u8()) };
     case KIND_HOLD:
     case KIND_INDEXED_HOLD: {
       const head = { digest: reader.raw(ID_BYTES), from: reader.u32(), to: reader.u32(), amount: reader.u128() };
@@ -366,6 +377,11 @@ export function readMutations(bytes: Uint8Array): Mutation[] {
   const mutations: Mutation[] = [];
   for (const reader = new ByteReader(bytes); !reader.isAtEnd; ) mutations.push(readMutation(reader));
   return mutations;
+}
+
+/** Omits the settings and counts, which may be large, and which the rules never read in an earlier transaction. */
+export function withoutSettings(mutations: readonly Mutation[]): Mutation[] {
+  return mutations.filter(({ kind }) => kind !== 'open' && kind !== 'update' && kind !== 'counts');
 }
 
 export function legsIn(mutations: readonly Mutation[]): LegPosting[] {

@@ -1,5 +1,6 @@
 // Which account operations are privileged, and what the audit log records about them. They can create money or stop
 // payments. account-guard.ts authorizes and reports them.
+import { describeBudget } from '#model/budget.js';
 import { textOfBytes } from '#protocol';
 import { type AccountOperation, isForced, OPTIONAL_LISTS, RIGHTS, setsLimits } from '../../consensus/vocabulary/accounts.ts';
 import type { Submission } from '../../consensus/vocabulary/types.ts';
@@ -79,8 +80,13 @@ function amountOf({ amount }: { readonly amount?: bigint | undefined }): ActionD
   return amount === undefined ? {} : { amount: String(amount) };
 }
 
-function limitsOf({ min, max }: OperationOf<'open' | 'update'>): ActionDetails {
-  return { ...(min !== undefined && { min: String(min ?? 'none') }), ...(max !== undefined && { max: String(max ?? 'none') }) };
+function limitsOf({ min, max, budget, budgetGroups }: OperationOf<'open' | 'update'>): ActionDetails {
+  return {
+    ...(min !== undefined && { min: String(min ?? 'none') }),
+    ...(max !== undefined && { max: String(max ?? 'none') }),
+    ...(budget !== undefined && { budget: describeBudget(budget) }),
+    ...(budgetGroups !== undefined && { budgetGroups: budgetGroups.map(textOfBytes) }),
+  };
 }
 
 function grantValuesOf(grant: OperationOf<'grant'>): ActionDetails {

@@ -89,7 +89,7 @@ function submissionOf(item: ReplayItem, offset: number, limits: EnvelopeLimits):
   const outcome = hasEffects ? checkedOutcome(readOutcome(new WireReader(item.outcome))) : emptyOutcome();
   const sharedRefunds = item.sharedRefunds.length === 0 ? NO_POSITIONS : new Set(item.sharedRefunds);
   const earlier = item.earlier.length === 0 ? NO_EARLIER : new Map(item.earlier.map((one) => [one.offset, earlierOf(one)]));
-  const replay = { offset, outcome, timestamp: item.timestamp, sharedRefunds, earlier };
+  const replay = { offset, outcome, timestamp: item.timestamp, countedAt: item.countedAt, sharedRefunds, earlier };
   if (envelope.isVoid) return { ...envelope, replay };
   if (item.content.length !== ID_BYTES) throw new WireError(`a content hash has ${ID_BYTES} bytes`);
   if (!hasEffects && item.operations.length > 0) throw new WireError('account operations need their outcome');

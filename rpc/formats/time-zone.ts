@@ -1,13 +1,9 @@
 // Converts between instants and the wall-clock time of a time zone, for the CLI, the HTTP API and the console.
+import { zoneOffsets } from '../../consensus/vocabulary/zone-offsets.ts';
 
 export const DAY_MS = 86_400_000;
 /** The pattern of a fixed offset from UTC. */
 export const ZONE_OFFSET = String.raw`(?<zone>Z|UTC|GMT|[+-](?:0\d|1[0-5])(?::?[0-5]\d)?)`;
-/**
- * The three-letter names in the IANA database, and those that have only one meaning. `Intl` accepts more, and reads
- * `BST` as Bangladesh and `AST` as Alaska.
- */
-const SHORT_ZONE_NAMES = 'CET EET EST GMT HST MET MST PRC ROC ROK UCT UTC WET CAT EAT JST'.split(' ');
 
 export interface TimeZone {
   readonly name: string;
@@ -27,18 +23,7 @@ export interface Readings {
 /** Takes an IANA name or a fixed offset. Throws a `RangeError` whose message continues a sentence about the name. */
 export function timeZoneNamed(name: string): TimeZone {
   if (new RegExp(`^${ZONE_OFFSET}$`).test(name)) return { name, offsetMsAt: () => zoneMinutes(name) * 60_000 };
-  if (/^[a-z]{3}$/i.test(name) && !SHORT_ZONE_NAMES.includes(name.toUpperCase()))
-    throw new RangeError('is an abbreviation, which can mean several zones');
-  try {
-    const { format } = new Intl.DateTimeFormat('en', { timeZone: name, timeZoneName: 'longOffset' });
-    const offsetMsAt = (instant: number): number => {
-      const [, sign, hours = 0, minutes = 0, seconds = 0] = /GMT([+-])(\d\d):(\d\d)(?::(\d\d))?/.exec(format(instant)) ?? [];
-      return (sign === '-' ? -1000 : 1000) * (Number(hours) * 3600 + Number(minutes) * 60 + Number(seconds));
-    };
-    return { name, offsetMsAt };
-  } catch (cause) {
-    throw new RangeError('is not recognized', { cause });
-  }
+  return { name, offsetMsAt: zoneOffsets(name) };
 }
 
 /** The offset of a zone such as `+01:00` from UTC, positive to the east. */

@@ -1,7 +1,15 @@
 // The request fields of each account operation, from its description. A valid value is an argument for the SDK.
 import type { AccountKey, AccountLegInput, AccountOpen, AccountSourcedLeg } from '@ledgerline/client';
 import { z } from 'zod';
-import { COUNT_VALUE_MAX, type FieldDescription, isRequired, LEG_SOURCES_MAX, OPERATIONS, type OperationKind } from '#protocol';
+import {
+  BUDGET_GROUPS_MAX,
+  COUNT_VALUE_MAX,
+  type FieldDescription,
+  isRequired,
+  LEG_SOURCES_MAX,
+  OPERATIONS,
+  type OperationKind,
+} from '#protocol';
 import { accountId, amount, balanceLimit, base64, generatedKey, instant, list, metadata, signedAmount, text } from './fields.ts';
 import { Problem } from './problem.ts';
 import { enumerationSchema } from './response-schemas.ts';
@@ -28,15 +36,25 @@ const source = z
   })
   .meta({ id: 'Source', description: 'An account from which a leg draws. It gives nothing while it is frozen or closed.' });
 
+const budget = z
+  .strictObject({
+    day: amount.optional().describe('The amount for each date. Default: no limit.'),
+    week: amount.optional().describe('The amount for each week from Monday. Default: no limit.'),
+    month: amount.optional().describe('The amount for each month. Default: no limit.'),
+    timeZone: z.string().optional().describe('The IANA name of the zone in which periods begin. Default: `UTC`.'),
+  })
+  .meta({ id: 'BudgetRequest', description: 'The most that may be spent in each kind of calendar period. It needs at least one amount.' });
+const none = z.literal('none');
+
 function keyOf(given: z.infer<typeof key>): AccountKey {
   if (typeof given === 'string') return given;
   return 'base64' in given ? Buffer.from(given.base64, 'base64') : { generated: Buffer.from(given.generated, 'hex') };
 }
 
 /** Some generated clients send `[]` for an unset list. As an absent field, it could make a partial refund whole. */
-function nonEmptyList(item: z.ZodType, max: number): z.ZodType {
+function nonEmptyList(item: z.ZodType, max: number, advice = 'send at least one element'): z.ZodType {
   return list(item, max)
-    .refine((items) => items.length > 0, 'is empty: send at least one element, or omit the field')
+    .refine((items) => items.length > 0, `is empty: ${advice}, or omit the field`)
     .meta({ minItems: 1 });
 }
 
@@ -70,6 +88,12 @@ function valueSchema(field: FieldDescription): z.ZodType {
       return described(bounds);
     case 'limit':
       return balanceLimit(httpDoc ?? 'A limit, or `none`.');
+    case 'budget':
+      return described(z.union([budget, none])).transform((given) => (given === 'none' ? null : given));
+    case 'groups':
+      return described(z.union([nonEmptyList(accountId, BUDGET_GROUPS_MAX, 'send "none" for no groups'), none])).transform((given) =>
+        given === 'none' ? [] : given,
+      );
     case 'flag':
       return described(z.boolean());
     case 'duration':

@@ -42,7 +42,7 @@ export interface AccountEffects {
 export type AccountDeclineReason =
   /** The value date of a posting is in a period that `closePeriod` has closed. */
   | 'PERIOD_CLOSED'
-  /** The account exists with another asset, or with other limits both now and when it was opened. */
+  /** The account exists with another asset, or with other limits, budget or groups both now and when it was opened. */
   | 'ACCOUNT_EXISTS'
   /** The id of the hold is already used. */
   | 'HOLD_EXISTS'
@@ -64,7 +64,7 @@ export type AccountDeclineReason =
   | 'EXCEEDS_ORIGINAL'
   /** The partition has no such account. */
   | 'UNKNOWN_ACCOUNT'
-  /** The two accounts of a leg have different assets. */
+  /** The two accounts of a leg, or an account and its budget group, have different assets. */
   | 'ASSET_MISMATCH'
   /** `from` or `to` is closed. */
   | 'ACCOUNT_CLOSED'
@@ -74,6 +74,8 @@ export type AccountDeclineReason =
   | 'OVERFLOW'
   /** The available balance of `from` would fall below its `min`. */
   | 'INSUFFICIENT_FUNDS'
+  /** The amount exceeds what is left of the budget of `from`, or of one of its groups. */
+  | 'BUDGET_EXCEEDED'
   /** The balance of `to`, including held credits, would exceed its `max`. */
   | 'LIMIT_EXCEEDED'
   /** The account does not meet the condition of a `require`. */

@@ -30,7 +30,7 @@ export function assetsOf(totals: readonly WireAssetTotal[]): Record<string, Acco
 }
 
 export function accountOf(state: WireAccountState, offset: number): Account {
-  const { debits, credits, heldDebits, heldCredits, min, max, status } = state;
+  const { debits, credits, heldDebits, heldCredits, min, max, status, budget, budgetGroups, budgetUsed } = state;
   const balance = credits - debits;
   return withJson({
     id: textOfBytes(state.id),
@@ -45,6 +45,8 @@ export function accountOf(state: WireAccountState, offset: number): Account {
     max,
     status,
     metadata: state.metadata === '' ? {} : JSON.parse(textOfBytes(state.metadata)),
+    ...(budget && { budget: withJson({ ...budget }), budgetUsed: withJson({ ...budgetUsed }) }),
+    ...(budgetGroups && { budgetGroups: budgetGroups.map(textOfBytes) }),
     offset,
   });
 }

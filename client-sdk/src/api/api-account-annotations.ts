@@ -34,6 +34,22 @@ export interface AccountRefundedLeg {
   readonly originalLeg: number;
 }
 
+/** An amount for each kind of period that a budget limits. The other kinds are absent. */
+export interface AccountBudgetAmounts {
+  /** The amount for a date. */
+  readonly day?: bigint;
+  /** The amount for a week from Monday. */
+  readonly week?: bigint;
+  /** The amount for a month. */
+  readonly month?: bigint;
+}
+
+/** The most that may be spent in each kind of calendar period. */
+export interface AccountBudget extends AccountBudgetAmounts {
+  /** The IANA name of the zone in which periods begin. */
+  readonly timeZone: string;
+}
+
 /** The settings of an account right after an `open` or an `update`. */
 export interface AccountChange {
   /** The id of the account. */
@@ -48,6 +64,10 @@ export interface AccountChange {
   readonly status: AccountStatus;
   /** The metadata of the account. Empty if there is none. */
   readonly metadata: Readonly<Record<string, unknown>>;
+  /** The budget of the account. Absent if it has none. */
+  readonly budget?: AccountBudget;
+  /** The accounts against whose budgets its spending also counts. Absent if there are none. */
+  readonly budgetGroups?: readonly string[];
 }
 
 /**

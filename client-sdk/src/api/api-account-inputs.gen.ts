@@ -31,6 +31,18 @@ export interface AccountSource {
   readonly keep?: AccountAmount | undefined;
 }
 
+/** The most that may be spent in each kind of calendar period. At least one amount is required. */
+export interface AccountBudgetInput {
+  /** The amount for each date. Default: no limit. */
+  readonly day?: AccountAmount | undefined;
+  /** The amount for each week from Monday. Default: no limit. */
+  readonly week?: AccountAmount | undefined;
+  /** The amount for each month. Default: no limit. */
+  readonly month?: AccountAmount | undefined;
+  /** The IANA name of the zone in which periods begin, such as `Asia/Tokyo`. Default: `UTC`. */
+  readonly timeZone?: string | undefined;
+}
+
 /** One leg of a transfer. It debits `from` and credits `to`, which must differ and have the same asset. */
 export interface AccountLegInput {
   /** The id of the account to debit. */
@@ -71,6 +83,13 @@ export interface AccountOpen {
   readonly max?: AccountAmount | null | undefined;
   /** The application's own data about the account: a JSON object of at most 1 KiB. Default: none. */
   readonly metadata?: object | undefined;
+  /**
+   * The most that the account, and the accounts that have it as a group, may spend in a day, a week or a month.
+   * Default: none.
+   */
+  readonly budget?: AccountBudgetInput | null | undefined;
+  /** Up to four other accounts with the same asset, against whose budgets its spending also counts. Default: none. */
+  readonly budgetGroups?: readonly string[] | undefined;
 }
 
 /** The input of `accounts.update()`. An absent field stays unchanged. */
@@ -85,6 +104,10 @@ export interface AccountUpdate {
   readonly status?: AccountStatus | undefined;
   /** A JSON object of at most 1 KiB that replaces all existing metadata. */
   readonly metadata?: object | undefined;
+  /** Replaces the whole budget, or removes it with `null`. A kind of period that stays keeps what is used. */
+  readonly budget?: AccountBudgetInput | null | undefined;
+  /** Replaces all groups. An empty list removes them. */
+  readonly budgetGroups?: readonly string[] | undefined;
 }
 
 /** A hold to place, which reserves an amount for a later transfer. */

@@ -3,7 +3,7 @@
 import type { AccountStatus } from '../../model/account-operations.gen.ts';
 import type { AccountDecline, AccountEffects, AccountHoldChange } from '../../protocol/types/account-effects.ts';
 import type { CallOptions, KeyInput } from './api.ts';
-import type { AccountAnnotations, Tags, TransactionRef } from './api-account-annotations.ts';
+import type { AccountAnnotations, AccountBudget, AccountBudgetAmounts, Tags, TransactionRef } from './api-account-annotations.ts';
 import type { AccountKey } from './api-account-inputs.gen.ts';
 
 /** An account as of `offset`. Amounts are in the smallest unit of the asset. */
@@ -32,6 +32,12 @@ export interface Account {
   readonly status: AccountStatus;
   /** The JSON object that was last set by `open` or `update`. Empty if there is none. */
   readonly metadata: Readonly<Record<string, unknown>>;
+  /** The budget of the account. Absent if it has none. */
+  readonly budget?: AccountBudget;
+  /** What is used of each amount of `budget` in the current period. It can exceed that amount. Absent without one. */
+  readonly budgetUsed?: AccountBudgetAmounts;
+  /** The accounts against whose budgets its spending also counts. Absent if there are none. */
+  readonly budgetGroups?: readonly string[];
   /** The log offset at which the account was read. */
   readonly offset: number;
 }

@@ -1,11 +1,13 @@
 // Refuses a field that limits money and is present but `undefined`, as from a missing property of a message, if its
-// default would lift the limit. Every other empty value is invalid anyway, except `null` for `min` and `max`.
+// default would lift the limit. Every other empty value is invalid anyway, except `null` for no limit or budget.
 
-import { BOUND_NAMES, type FieldValues, limitsMoney, SOURCE_NAMES } from '../../protocol/account-fields.ts';
+import { BUDGET_PERIODS } from '../../model/budget.ts';
+import { BOUND_NAMES, type Field, type FieldValues, limitsMoney, SOURCE_NAMES } from '../../protocol/account-fields.ts';
 import { byOperation, OPERATION_FIELDS, type OperationKind } from '../../protocol/account-operations.ts';
 import { liftsLimit } from '../../protocol/unset-values.ts';
 import { refusedWrite } from './refused-write.ts';
 
+const MEMBERS: Partial<Record<Field['type'], readonly string[]>> = { sources: SOURCE_NAMES, bounds: BOUND_NAMES, budget: BUDGET_PERIODS };
 const LIMIT_FIELDS = byOperation((_, kind) => OPERATION_FIELDS[kind].filter(limitsMoney));
 
 /** `operation` is the validated `input`, and `what` names it in the error. */
@@ -24,8 +26,8 @@ function findEmptyLimit(kind: OperationKind, input: object, operation: FieldValu
       if (liftsLimit(kind, name, operation)) return name;
       continue;
     }
-    const member =
-      type === 'sources' ? emptyMember(value, SOURCE_NAMES) : type === 'bounds' ? emptyMember([value], BOUND_NAMES) : undefined;
+    const names = value === null ? undefined : MEMBERS[type];
+    const member = names && emptyMember(type === 'sources' ? value : [value], names);
     if (member !== undefined) return `${name}.${member}`;
   }
   return undefined;

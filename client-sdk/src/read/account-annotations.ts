@@ -42,7 +42,11 @@ export function setLinks(
 }
 
 function publicChange(change: OutcomeAnnotations['changed'][number]) {
-  return withJson({ ...change, metadata: JSON.parse(change.metadata || '{}') });
+  return withJson({
+    ...change,
+    metadata: JSON.parse(change.metadata || '{}'),
+    ...(change.budget && { budget: withJson({ ...change.budget }) }),
+  });
 }
 
 /** Unlike an assignment, `Object.fromEntries` can define a tag that is named `__proto__`. */

@@ -62,13 +62,17 @@ const REASONS: Readonly<Record<AccountDeclineReason, Explain>> = {
     `account ${account} has insufficient funds`,
     'fund the account, release its holds, lower its `min`, or use a smaller amount. With `sources`, this is the last one, and `atMost` and `keep` count too',
   ],
+  BUDGET_EXCEEDED: (account) => [
+    `the amount exceeds what is left of a budget of account ${account}`,
+    'wait for the next period, raise the `budget`, or use a smaller amount. `get` shows `budgetUsed`',
+  ],
   LIMIT_EXCEEDED: (account) => [`account ${account} would exceed its \`max\``, 'raise the `max` of the account, or use a smaller amount'],
   CONDITION_FAILED: (account) => [
     `account ${account} does not meet a required condition`,
     'read the account, and compare it with the `require` at the index in `operation`',
   ],
   ACCOUNT_EXISTS: (account) => [
-    `account ${account} exists with another asset, \`min\` or \`max\``,
+    `account ${account} exists with another asset, \`min\`, \`max\` or budget`,
     'open it with its asset and its current or original limits, and change limits with `update`',
   ],
   HOLD_EXISTS: () => [
@@ -99,6 +103,9 @@ const REASONS: Readonly<Record<AccountDeclineReason, Explain>> = {
     'read its `reversible` with `transaction`, or omit the amount to return the rest',
   ],
 };
+
+/** How 0.8.0 rejects `budget` and `budgetGroups`. */
+const UNKNOWN_BUDGET_FIELD = /^account operation \d+: the (?:open|update) has the unknown field [67]\b/;
 
 interface DeclineDetails extends Pick<ErrorDetails, 'key' | 'offset' | 'attempts'> {
   readonly partition: number;
@@ -140,7 +147,7 @@ export function maybeAccountRefusal(
   { code, detail, offset, denial = 'role' }: WireRefusal,
 ): LedgerlineError | undefined {
   const details = { outcome: call.outcome, attempts: call.attempts, key: call.key, offset };
-  if (code === 'NOT_FINALIZED') {
+  if (code === 'NOT_FINALIZED' || (code === 'INVALID' && UNKNOWN_BUDGET_FIELD.test(detail ?? ''))) {
     const unknownHint = 'upgrade every node, run `ledgerline upgrade finalize`, then retry with the same key';
     const { features } = FORMATS[formatOfRequest({ operations: call.accountOperations ?? [], annotations: call.annotations })];
     return new LedgerlineError(

@@ -3,6 +3,7 @@
 
 import { isUtf8 } from 'node:buffer';
 import type { AmountBounds, LegSource } from '../../model/account-operations.gen.ts';
+import { BUDGET_PERIODS, type Budget, DEFAULT_TIME_ZONE, periodAmounts } from '../../model/budget.ts';
 import {
   ACCOUNT_AMOUNT_MAX,
   ACCOUNT_ID_BYTES_MAX,
@@ -20,6 +21,7 @@ import {
   listed,
   NAME_BYTES_MAX,
   SOURCE_NAMES,
+  TIME_ZONE_NAME,
   withTypesFirst,
 } from '../../protocol/account-fields.ts';
 import { byOperation, OPERATION_FIELDS, OPERATIONS, type OperationKind } from '../../protocol/account-operations.ts';
@@ -27,7 +29,7 @@ import { isTagName, TAG_NAME_RULE } from '../../protocol/account-tags.ts';
 import type { WireKey } from '../../protocol/messages.ts';
 import { type ByteString, byteStringOf, type WireAccountOperation } from '../../protocol/messages-accounts.ts';
 import { latin1 } from '../../protocol/wire.ts';
-import type { AccountKey, AccountLegInput, AccountOpen, AccountSource } from '../api/api-account-inputs.gen.ts';
+import type { AccountBudgetInput, AccountKey, AccountLegInput, AccountOpen, AccountSource } from '../api/api-account-inputs.gen.ts';
 import type { AccountSourcedLeg, AccountTransferInput } from '../api/api-accounts.ts';
 import { invalid } from '../api/errors.ts';
 import { checkTime } from '../input/annotations.ts';
@@ -170,6 +172,12 @@ function checkValue(value: unknown, field: Field, what: string, { key, partition
       return checkBounds(value as object, what, name);
     case 'limit':
       return value === null ? null : checkSigned(value, what, name, 'null for no limit, or ');
+    case 'budget':
+      return value === null ? null : checkBudget(value as AccountBudgetInput, what, name);
+    case 'groups':
+      if (!Array.isArray(value))
+        throw wrongValue(value, { what, name, expected: "a list of account ids, such as ['family'], or [] for none" });
+      return Array.from(value, (id, at) => checkId(id, what, `${name}[${at}]`));
     case 'flag':
       return checkFlag(value, what, name);
     case 'duration':
@@ -262,6 +270,19 @@ function checkBounds(bounds: object, what: string, name: string): AmountBounds {
   });
   if ((eq ?? gte ?? lte) === undefined) throw invalid(`${what}: \`${name}\` is empty: set ${listed(BOUND_NAMES, 'or')}`);
   return { eq, gte, lte };
+}
+
+/** Only the leader's zone database decides whether the zone exists. */
+function checkBudget(budget: AccountBudgetInput, what: string, name: string): Budget {
+  const { timeZone = DEFAULT_TIME_ZONE } = checkFields(budget, `${what}: \`${name}\``, BUDGET_PERIODS, ['timeZone']);
+  const amounts = periodAmounts((period) =>
+    budget[period] === undefined ? undefined : checkAmount(budget[period], what, `${name}.${period}`),
+  );
+  if (Object.keys(amounts).length === 0)
+    throw invalid(`${what}: \`${name}\` has no amount: set ${listed(BUDGET_PERIODS, 'or')}, or pass null for no budget`);
+  if (typeof timeZone !== 'string' || !TIME_ZONE_NAME.test(timeZone))
+    throw wrongValue(timeZone, { what, name: `${name}.timeZone`, expected: "an IANA name, such as 'Asia/Tokyo'" });
+  return { ...amounts, timeZone };
 }
 
 function checkSource(source: AccountSource, what: string, name: string): LegSource {

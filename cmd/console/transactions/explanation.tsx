@@ -15,6 +15,7 @@ const NAMED_MAX = 3;
 const REASONS: Readonly<Record<AccountDeclineReason, string>> = {
   PERIOD_CLOSED: 'The value date was in a closed period',
   INSUFFICIENT_FUNDS: 'had insufficient funds',
+  BUDGET_EXCEEDED: 'would have exceeded a budget',
   LIMIT_EXCEEDED: 'would have exceeded its maximum balance',
   CONDITION_FAILED: 'did not meet a required condition',
   UNKNOWN_ACCOUNT: 'did not exist',

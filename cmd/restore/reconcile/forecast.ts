@@ -61,7 +61,9 @@ export class Forecast {
   }
 
   async #loadAccounts(transactions: readonly LoggedTransaction[], accounts: Accounts, signal: AbortSignal): Promise<void> {
-    const used = new Set(transactions.flatMap(({ outcome }) => outcome.accounts.map(({ id }) => id)));
+    const used = new Set(
+      transactions.flatMap(({ outcome, changes }) => [...outcome.accounts.map(({ id }) => id), ...changes.flatMap(groupsOf)]),
+    );
     const unknown = [...used].filter((id) => !this.#accounts.has(id));
     for (let at = 0; at < unknown.length; at += ACCOUNTS_PER_READ) {
       const ids = unknown.slice(at, at + ACCOUNTS_PER_READ);
@@ -85,6 +87,11 @@ export class Forecast {
       }
     }
   }
+}
+
+/** The groups that the operation names. They must exist, but are not in the outcome. */
+function groupsOf(operation: WireAccountOperation): readonly ByteString[] {
+  return (operation.kind === 'open' || operation.kind === 'update' ? operation.budgetGroups : undefined) ?? [];
 }
 
 interface Base {
@@ -112,7 +119,8 @@ class ForecastDraft {
       else if (createdWithAsset === '') return declined('UNKNOWN_ACCOUNT', id);
     }
     for (const operation of operations) {
-      const decline = this.#run(operation);
+      const unknown = groupsOf(operation).find((id) => (this.accounts.get(id) ?? this.#base.accounts.get(id)) === undefined);
+      const decline = unknown === undefined ? this.#run(operation) : declined('UNKNOWN_ACCOUNT', unknown);
       if (decline !== undefined) return decline;
     }
     return undefined;

@@ -5,7 +5,7 @@ import type { Movement, OutcomeHold, OutcomeLeg, TransactionKey } from '#model/o
 import { TransferRow } from '#model/transfer-row.js';
 import { encodeAccountOperations, encodeTransaction, type ReplayItem, VOID_TYPE, type WireAccountOperation } from '#protocol';
 import { defined } from '../../../consensus/vocabulary/assert.ts';
-import { type Mutation, mutationsOf, writeMutation } from '../../../consensus/vocabulary/effects.ts';
+import { type Mutation, mutationsOf, withoutSettings, writeMutation } from '../../../consensus/vocabulary/effects.ts';
 import { postedOf } from '../../../consensus/vocabulary/posted.ts';
 import type { Change, LoggedTransaction } from '../source/logged-changes.ts';
 import { plainDigestOf } from './fingerprint.ts';
@@ -43,6 +43,7 @@ export function replayItem(
     operations: encodeAccountOperations(derived.operations),
     sharedRefunds: derived.sharedRefunds,
     timestamp,
+    countedAt: derived.countedAt,
     earlier: [],
   };
 }
@@ -50,7 +51,7 @@ export function replayItem(
 /** What the account rules read of a transaction that a later one refunds, or whose hold it clears. */
 export function earlierOf({ offset, row, outcome }: LoggedTransaction): ReplayItem['earlier'][number] {
   const writer = new ByteWriter();
-  for (const mutation of postedOf(row).mutations()) if (!('settings' in mutation)) writeMutation(writer, mutation);
+  for (const mutation of withoutSettings(postedOf(row).mutations())) writeMutation(writer, mutation);
   return { offset, mutations: writer.take(), outcome: outcome.holds.length > 0 ? row.outcome : NO_BYTES };
 }
 
@@ -63,6 +64,8 @@ export function movementsOf(transaction: LoggedTransaction, changes: readonly Ch
 class Derivation {
   readonly operations: WireAccountOperation[] = [];
   readonly sharedRefunds: number[] = [];
+  /** It differs from the timestamp if the transaction is itself a replay. */
+  countedAt: number | undefined;
   readonly #transaction: LoggedTransaction;
   readonly #changes: readonly Change[];
   /** Without them, the legs of a reversal become ordinary ones. */
@@ -108,6 +111,9 @@ class Derivation {
         case 'revoke':
         case 'close':
           this.operations.push(defined(this.#changes[this.#next.change++], 'the change of a mutation'));
+          break;
+        case 'counts':
+          this.countedAt = mutation.time;
           break;
         default:
           mutation.kind satisfies 'date' | 'tags' | 'decline';

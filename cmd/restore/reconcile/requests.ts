@@ -1,14 +1,16 @@
 // Determines which fields an update has set. The log has all settings of the account, but its content hash shows which
 // of them the request gave. A replay must not bring back the value of an excluded update through the others.
+import { budgetText } from '#model/budget.js';
 import { equalBytes } from '#model/bytes.js';
 import { encodeAccountOperations, encodeAnnotations, type WireAccountOperation, type WireAnnotations } from '#protocol';
 import { type Content, contentDigest } from '../../../rpc/protocol/digests.ts';
 import { type Change, type LoggedTransaction, UNKNOWN_ID } from '../source/logged-changes.ts';
 
-const UPDATE_FIELDS = ['status', 'min', 'max', 'metadata'] as const;
-const SUBSETS = 2 ** UPDATE_FIELDS.length;
-/** Up to this many operations, all subsets of their fields are combined: 4,096 hashes. More must share one subset. */
-const COMBINED_CHANGES_MAX = 3;
+/** The updates of most accounts have only the first `PLAIN_FIELDS`. */
+const UPDATE_FIELDS = ['status', 'min', 'max', 'metadata', 'budget', 'budgetGroups'] as const;
+const PLAIN_FIELDS = 4;
+/** The subsets of the operations are combined if that takes at most 2^12 hashes. Otherwise they must share one. */
+const COMBINED_FIELDS_MAX = 12;
 
 type Update = Extract<Change, { readonly kind: 'update' }>;
 
@@ -43,13 +45,15 @@ function withLikelyIds({ changes, outcome }: LoggedTransaction): Change[] {
 }
 
 function* candidates({ changes }: LoggedTransaction): Generator<readonly Change[], void, undefined> {
-  const updates = changes.filter(({ kind }) => kind === 'update').length;
-  const independent = changes.length <= COMBINED_CHANGES_MAX ? updates : Math.min(updates, 1);
-  for (let choice = 0; choice < SUBSETS ** independent; choice++) {
+  const updates = changes.filter((change) => change.kind === 'update');
+  const fields = updates.some(({ budget }) => budget !== undefined) ? UPDATE_FIELDS.length : PLAIN_FIELDS;
+  const subsets = 2 ** fields;
+  const independent = changes.length * fields <= COMBINED_FIELDS_MAX ? updates.length : Math.min(updates.length, 1);
+  for (let choice = 0; choice < subsets ** independent; choice++) {
     let position = 0;
     yield changes.map((change) => {
       if (change.kind !== 'update') return change;
-      const subset = Math.floor(choice / SUBSETS ** (position++ % independent)) % SUBSETS;
+      const subset = Math.floor(choice / subsets ** (position++ % independent)) % subsets;
       return withFields(change, (at) => (subset & (1 << at)) !== 0);
     });
   }
@@ -57,7 +61,8 @@ function* candidates({ changes }: LoggedTransaction): Generator<readonly Change[
 
 /** The settings after an update, in a form that can be stored. */
 export function settingsOf(update: Update): string[] {
-  return UPDATE_FIELDS.map((field) => String(update[field]));
+  const texts = { ...update, budget: budgetText(update.budget ?? null), budgetGroups: JSON.stringify(update.budgetGroups ?? []) };
+  return UPDATE_FIELDS.map((field) => String(texts[field]));
 }
 
 /** Omits the fields that the update left as they were, so that it does not bring back an excluded value. */

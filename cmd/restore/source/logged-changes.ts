@@ -1,11 +1,12 @@
 // Decodes the transactions of a log in any cluster format, and names what each one changed. `restore` reports from this
 // what a recovery target undoes, and `reconcile` what the restored ledger lacks.
+import { describeBudget } from '#model/budget.js';
 import { type ByteString, textOf } from '#model/bytes.js';
 import type { Outcome } from '#model/outcome.js';
 import { TransferRow } from '#model/transfer-row.js';
 import { ANSWER_TYPE, type ParsedTransaction, parseTransaction, type WireAccountOperation } from '#protocol';
 import { EXPIRY_TYPE } from '../../../consensus/accounts/outcome.ts';
-import { decodeSettings } from '../../../consensus/accounts/settings.ts';
+import { decodeSettings, hasBudgets } from '../../../consensus/accounts/settings.ts';
 import { type BatchRow, batchRows } from '../../../consensus/vocabulary/batch.ts';
 import { legsIn, type Mutation, mutationsOf } from '../../../consensus/vocabulary/effects.ts';
 import type { Entry } from '../../../consensus/vocabulary/types.ts';
@@ -66,17 +67,33 @@ function changesOf(mutations: readonly Mutation[], outcome: Outcome): Change[] {
   const changes: Change[] = [];
   let ids: ReadonlyMap<number, ByteString> | undefined;
   let position = 0;
+  const counted = new Set(mutations.flatMap((mutation) => (mutation.kind === 'counts' ? mutation.account : [])));
   for (const mutation of mutations) {
     if (mutation.kind === 'grant') changes.push({ ...mutation.grant, kind: 'grant' });
     if (mutation.kind === 'revoke') changes.push(mutation);
     if (mutation.kind === 'close') changes.push({ kind: 'closePeriod', before: mutation.time });
     if (mutation.kind !== 'open' && mutation.kind !== 'update') continue;
     const { asset, min, max, status, metadata } = decodeSettings(mutation.settings);
-    const recorded = outcome.changed[position++]?.id;
-    if (mutation.kind === 'open') changes.push({ kind: 'open', id: mutation.id, asset, min, max, metadata });
+    const { id: recorded, budget, budgetGroups } = outcome.changed[position++] ?? {};
+    if (mutation.kind === 'open')
+      changes.push({
+        kind: 'open',
+        id: mutation.id,
+        asset,
+        min,
+        max,
+        metadata,
+        ...(budget && { budget }),
+        ...(budgetGroups && { budgetGroups }),
+      });
     else {
+      // Any other update has not named them, and its replay must not need cluster format 6.
+      const budgets = (hasBudgets(mutation.settings) || counted.has(mutation.account)) && {
+        budget: budget ?? null,
+        budgetGroups: budgetGroups ?? [],
+      };
       if (recorded === undefined) ids ??= format2Ids(mutations, outcome);
-      changes.push({ kind: 'update', id: recorded ?? ids?.get(mutation.account) ?? UNKNOWN_ID, min, max, status, metadata });
+      changes.push({ kind: 'update', id: recorded ?? ids?.get(mutation.account) ?? UNKNOWN_ID, min, max, status, metadata, ...budgets });
     }
   }
   return changes;
@@ -108,8 +125,12 @@ export function subjectOf(change: Change): string {
 export function changeText(change: Change): string {
   const subject = subjectOf(change);
   if (change.kind === 'closePeriod') return `${subject} before ${new Date(change.before).toISOString()} was closed`;
-  if (change.kind === 'update')
-    return `${subject} was updated (${change.status}, min ${change.min ?? 'none'}, max ${change.max ?? 'none'})`;
+  if (change.kind === 'update') {
+    const { status, min, max, budget, budgetGroups = [] } = change;
+    const budgets =
+      budget === undefined ? '' : `, budget ${describeBudget(budget)}, groups ${budgetGroups.map(textOf).join(' ') || 'none'}`;
+    return `${subject} was updated (${status}, min ${min ?? 'none'}, max ${max ?? 'none'}${budgets})`;
+  }
   return `${subject} was ${{ open: 'opened', grant: 'set', revoke: 'revoked' }[change.kind]}`;
 }
 

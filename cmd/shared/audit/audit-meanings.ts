@@ -83,6 +83,8 @@ export const AUDIT_FIELDS: Meanings<Exclude<keyof ClientAction, 'kind' | 'act'>>
   asset: 'The asset of a new account.',
   min: 'The new lower limit: a string with an integer in the smallest unit, or `none`.',
   max: 'The new upper limit, in the same form.',
+  budget: 'The new budget, such as `day=100,timeZone=UTC` in the smallest unit, or `none`.',
+  budgetGroups: 'The new budget groups.',
   status: 'The new status of an account. In `write`, the HTTP status.',
   amount: 'The forced amount, in the smallest unit.',
   before: 'The end of the closed period, in RFC 3339.',

@@ -83,6 +83,8 @@ export interface ReadReplica extends RunningReplica {
   readonly history: AccountHistory;
   readonly historyReader: HistoryReader;
   readonly isHalted: boolean;
+  /** The cluster's time, as far as this node knows it. */
+  nextTimestamp(): number;
 }
 
 interface HistoryCall extends Pick<AccountReadOptions, 'isCancelled'> {
@@ -145,7 +147,7 @@ export class AccountReads {
     const steps =
       query.kind === 'past'
         ? await this.#admitReport(query, book, grant)
-        : new ScanSteps(query, book, () => ledger.appliedOffset, { grant });
+        : new ScanSteps(query, book, () => ledger.appliedOffset, { grant, calendar: ledger.calendarAt(this.#replica.nextTimestamp()) });
     if ('kind' in steps) return steps;
     return this.#scans.open(steps, () => {
       // Restoring a snapshot replaces the `AccountBook`.
@@ -310,8 +312,10 @@ export class AccountReads {
   }
 
   #get(ids: readonly ByteString[]): AccountAnswer {
-    const accounts = ids.map((id) => this.#replica.ledger.accounts.find(id)).map((account) => account && stateOf(account));
-    return { kind: 'accounts', offset: this.#replica.ledger.appliedOffset, accounts };
+    const { ledger } = this.#replica;
+    const calendar = ledger.calendarAt(this.#replica.nextTimestamp());
+    const accounts = ids.map((id) => ledger.accounts.find(id)).map((account) => account && stateOf(account, ledger.accounts, calendar));
+    return { kind: 'accounts', offset: ledger.appliedOffset, accounts };
   }
 
   /**

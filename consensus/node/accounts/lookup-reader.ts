@@ -4,6 +4,7 @@ import { reportedHolds } from '../../accounts/reported-holds.ts';
 import type { UnreadableLegs } from '../../accounts/rule-context.ts';
 import type { AccountLookup } from '../../ledger/account-lookup.ts';
 import { ArchiveUnavailableError, LostHistoryError } from '../../ports/archive.ts';
+import { withoutSettings } from '../../vocabulary/effects.ts';
 import type { PartitionContext } from '../background/context.ts';
 import { type ArchiveWait, sharedWait } from '../log/archive-fetches.ts';
 import type { AccountHistory } from './account-history.ts';
@@ -65,8 +66,7 @@ async function readOriginal(
   // A failed read counts as an entry of its own.
   entries.add(typeof logged === 'string' ? -offset : logged.entry.index);
   if (typeof logged === 'string') return logged;
-  // The rules do not read settings, which may be large.
-  const mutations = logged.posted.mutations().filter((mutation) => !('settings' in mutation));
+  const mutations = withoutSettings(logged.posted.mutations());
   const holds = mutations.some((mutation) => 'digest' in mutation) ? reportedHolds(logged.posted.decodeOutcome()) : undefined;
   const original = { mutations, holds };
   history.originals.add(offset, original);

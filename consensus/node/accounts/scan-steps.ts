@@ -2,6 +2,9 @@
 // tree. Each is a generator whose steps take a few milliseconds, and whose result is consistent at one offset.
 // open-scans.ts runs and bounds them.
 import type { AccountBook } from '../../accounts/account-book.ts';
+import { usedOf } from '../../accounts/budget-rules.ts';
+import { isBudgeted } from '../../accounts/budgets.ts';
+import type { Calendar } from '../../accounts/calendar.ts';
 import type { Grant } from '../../accounts/grant.ts';
 import { type Hold, NO_HOLDS } from '../../accounts/holds.ts';
 import { type IdRange, prefixRange, successorOf } from '../../accounts/ordered-ids.ts';
@@ -43,10 +46,13 @@ export interface ScanOptions {
   readonly view?: ScannedView;
   /** Restricts a report to the accounts that the grant may read. */
   readonly grant?: Grant | undefined;
+  /** Without it, as in a report over past counters, accounts lack their budgets. */
+  readonly calendar?: Calendar;
 }
 
 export class ScanSteps {
   readonly #grant: Grant | undefined;
+  readonly #calendar: Calendar | undefined;
   readonly #book: AccountBook;
   readonly #appliedOffset: () => number;
   readonly #steps: Steps;
@@ -57,7 +63,8 @@ export class ScanSteps {
   #examined = 0;
 
   /** The result is consistent as of the applied offset at one of the steps, so it is never older than this call. */
-  constructor(query: CurrentScanQuery, book: AccountBook, appliedOffset: () => number, { view, grant }: ScanOptions = {}) {
+  constructor(query: CurrentScanQuery, book: AccountBook, appliedOffset: () => number, { view, grant, calendar }: ScanOptions = {}) {
+    this.#calendar = calendar;
     this.#grant = grant;
     this.#view = view;
     this.#book = book;
@@ -156,7 +163,7 @@ export class ScanSteps {
     for (const { items, isLast } of partsOf(ids)) {
       const accounts = items.map((id) => {
         const number = this.#book.table.find(id);
-        return number === undefined || number >= view.count ? undefined : stateOf(view.read(number));
+        return number === undefined || number >= view.count ? undefined : stateOf(view.read(number), this.#book, this.#calendar);
       });
       yield { ...PROGRESS, offset, accounts, isLast };
     }
@@ -173,7 +180,7 @@ export class ScanSteps {
           yield { ...PROGRESS, offset, accounts };
           accounts = [];
         }
-        accounts.push(stateOf(view.read(number)));
+        accounts.push(stateOf(view.read(number), this.#book, this.#calendar));
         left--;
       }
       if (left === 0) break;
@@ -247,9 +254,13 @@ function numbersBelow(numbers: Uint32Array, end: number): number[] {
   return below;
 }
 
-export function stateOf({ id, settings, debits, credits, heldDebits, heldCredits }: Account): AccountState {
-  const { asset, min, max, status, metadata } = settings;
-  return { id, asset, debits, credits, heldDebits, heldCredits, min, max, status, metadata };
+export function stateOf(account: Account, { table }: AccountBook, calendar: Calendar | undefined): AccountState {
+  const { id, settings, debits, credits, heldDebits, heldCredits } = account;
+  const { asset, min, max, status, metadata, budgets } = settings;
+  const state = { id, asset, debits, credits, heldDebits, heldCredits, min, max, status, metadata };
+  if (calendar === undefined || !isBudgeted(budgets)) return state;
+  const budgetGroups = budgets.groups.map((group) => table.idOf(group.account));
+  return { ...state, budget: budgets.budget ?? undefined, budgetGroups, budgetUsed: usedOf(budgets, calendar) };
 }
 
 /** Splits the items into parts. Always yields at least one part. */

@@ -2,6 +2,7 @@
 // calls. Also declares the interfaces between replica, partition and node, so that it imports no higher layer.
 
 import type { PauseState } from '#model/pause.js';
+import type { Zones } from '../../accounts/calendar.ts';
 import type { FollowerProgress, Input, Ready, Status } from '../../core/interface.ts';
 import type { Trace } from '../../core/trace.ts';
 import type { PartitionArchive } from '../../ports/archive.ts';
@@ -39,11 +40,18 @@ export interface NodeContext {
   readonly genesis: Genesis;
   /** The highest cluster format that this node may write. It never decreases. */
   readonly clusterFormat: () => ClusterFormat;
+  /**
+   * Called when the node has applied data of a higher cluster format than its own, because `backup save` of the
+   * previous release did not recognize that data. May be called often.
+   */
+  readonly onUnmarkedData?: ((needed: ClusterFormat) => void) | undefined;
   readonly keyIndex: KeyIndex;
   /** If it is absent, scrubs start over after a restart. */
   readonly scrubPosition?: ((partition: number, subject: 'log' | 'snapshot') => ScrubPosition) | undefined;
   readonly stateStore: StateStore;
   readonly timers: Timers;
+  /** The time zones of budgets. Default: those of the runtime. */
+  readonly zones?: Zones | undefined;
   readonly transport: PeerTransport;
   readonly peerRequests: PeerRequests;
   readonly chainDigest: ChainDigest;
