@@ -16,9 +16,10 @@ import {
   REASONS,
 } from '../support/account-books.ts';
 import { isSameRequest, orderKeyOf, type SdkCall, submitCall, usesTransact } from '../support/account-calls.ts';
-import { brokenInvariant } from '../support/account-invariants.ts';
+import { brokenBudget, brokenInvariant } from '../support/account-invariants.ts';
 import { AccountModel } from '../support/account-model.ts';
 import { AccountRequests } from '../support/account-requests.ts';
+import { BUDGET_CASES, BUDGET_ZONES, budgetCasesOf } from '../support/budget-operations.ts';
 import { CARD_CASES, cardCasesOf } from '../support/card-cases.ts';
 import { runsOf } from '../support/property-runs.ts';
 import { REFUND_CASES, refundCasesOf } from '../support/refund-operations.ts';
@@ -34,6 +35,7 @@ const CARD_CASES_MISSING_MAX = 8;
 const CALLS_MAX = 12;
 /** More concurrent reads can miss their deadline on a loaded machine. */
 const READS_MAX = 32;
+const HOUR_MS = 3_600_000;
 const START_TIME = Date.UTC(2030, 0, 1);
 /** The clock advances by the same steps, so it often stops at an expiry time, or one millisecond before it. */
 const EXPIRIES_MS = [0, 1, 2, 3, 5, 20];
@@ -52,6 +54,7 @@ interface Committed {
 interface Features {
   readonly hasCards?: boolean;
   readonly hasRefunds?: boolean;
+  readonly hasBudgets?: boolean;
 }
 
 class History {
@@ -66,7 +69,11 @@ class History {
   readonly #byKey = new Map<string, Committed>();
 
   /** `seen` collects the cases that have occurred. */
-  constructor(testing: MemoryLedger, random: Random, { seen, hasCards, hasRefunds }: Features & { readonly seen: Set<string> }) {
+  constructor(
+    testing: MemoryLedger,
+    random: Random,
+    { seen, hasCards, hasRefunds, hasBudgets }: Features & { readonly seen: Set<string> },
+  ) {
     this.#testing = testing;
     this.#random = random;
     this.#seen = seen;
@@ -77,8 +84,13 @@ class History {
       // The SDK refuses a lifetime of 0.
       expiriesMs: EXPIRIES_MS.filter((ms) => ms > 0),
       hasRefunds,
+      budgetZones: hasBudgets ? BUDGET_ZONES : undefined,
       cards: hasCards ? { clock: () => testing.clock.now(), format: () => 3 } : undefined,
     });
+  }
+
+  get now(): number {
+    return this.#testing.clock.now();
   }
 
   async round(): Promise<void> {
@@ -160,9 +172,10 @@ class History {
     this.model.add(version);
     const { outcome, failedOperation } = version;
     assert.ok(!version.isInvalid && timestamp < (call?.commitBefore ?? Number.POSITIVE_INFINITY), `${show(call)} commits at ${timestamp}`);
-    for (const what of [...cardCasesOf(this.model, version, known), ...refundCasesOf(version)]) this.#seen.add(what);
+    for (const what of [...cardCasesOf(this.model, version, known), ...refundCasesOf(version), ...budgetCasesOf(before, version)])
+      this.#seen.add(what);
     assertOutcome(logged, outcome, `offset ${offset}: ${show(operations)}`);
-    assert.equal(brokenInvariant(before, this.model.books, operations), undefined);
+    assert.equal(brokenInvariant(before, this.model.books, operations) ?? brokenBudget(before, version), undefined);
     assert.equal(logged.isVoid, 'declined' in outcome);
     if (call !== undefined) this.#byKey.set(key, { call, offset, outcome, failedOperation });
     if ('declined' in outcome) {
@@ -236,17 +249,21 @@ function show(value: unknown): string {
 }
 
 /** Returns the cases that have occurred. */
-async function runHistories(context: TestContext, { hasCards = false, hasRefunds = false }: Features): Promise<Set<string>> {
+async function runHistories(
+  context: TestContext,
+  { hasCards = false, hasRefunds = false, hasBudgets = false }: Features,
+): Promise<Set<string>> {
   const seen = new Set<string>();
   for (let seed = FIRST_SEED; seed < FIRST_SEED + HISTORIES; seed++) {
     await using testing = await memoryLedger({ startTime: START_TIME });
     const random = new Random(seed);
-    const history = new History(testing, random, { seen, hasCards, hasRefunds });
+    const history = new History(testing, random, { seen, hasCards, hasRefunds, hasBudgets });
     const reads = new BookkeepingReads(testing, history, { random: random.fork('reads'), seen });
     try {
       for (let round = 0; round < (hasCards ? CARD_ROUNDS : ROUNDS); round++) {
         await history.round();
-        if (!hasCards && random.chance(hasRefunds ? 0.2 : 0.6)) await reads.compareSome();
+        if (hasBudgets && random.chance(0.15)) await testing.clock.advance(random.pick([9, 24, 200]) * HOUR_MS);
+        if (!hasCards && !hasBudgets && random.chance(hasRefunds ? 0.2 : 0.6)) await reads.compareSome();
       }
       await reads.compareAll();
       await history.checkKeys();
@@ -262,7 +279,7 @@ async function runHistories(context: TestContext, { hasCards = false, hasRefunds
 
 test(`accounts behave as the model in ${HISTORIES} random histories, which reach every reason for a decline`, async (context) => {
   const seen = await runHistories(context, { hasCards: false });
-  const reasons = REASONS.filter((reason) => reason !== 'CONDITION_FAILED' && reason !== 'EXCEEDS_ORIGINAL');
+  const reasons = REASONS.filter((reason) => !['CONDITION_FAILED', 'EXCEEDS_ORIGINAL', 'BUDGET_EXCEEDED'].includes(reason));
   const operations = ['open', 'update', 'leg', 'hold', 'capture', 'release', 'reverse', 'expire', 'closePeriod', 'forced'];
   const bookkeeping = ['dated before 1970', 'dated ahead', 'too early', 'expiry with tags', ...BookkeepingReads.CASES];
   const wanted = [...reasons, ...operations, ...bookkeeping, 'repeat', 'repeat of a decline', 'reused key'];
@@ -277,6 +294,14 @@ test(`card payments behave as the model in ${HISTORIES} random histories`, async
   const missing = [...CARD_CASES, 'too late', 'incomplete late clearing'].filter((what) => !seen.has(what));
   context.diagnostic(`did not happen: ${missing.join('; ') || 'nothing'}`);
   assert.ok(missing.length <= CARD_CASES_MISSING_MAX, missing.join('; '));
+});
+
+test('budgets behave as the model in random histories', async (context) => {
+  const seen = await runHistories(context, { hasBudgets: true });
+  assert.deepEqual(
+    BUDGET_CASES.filter((what) => !seen.has(what)),
+    [],
+  );
 });
 
 test('refunds and legs with sources behave as the model in random histories', async (context) => {

@@ -7,11 +7,14 @@ import { type Account, availableOf, balanceOf, openHoldsOf, totalsOf } from '../
 import { collect } from '../support/account-journal.ts';
 import type { AccountModel } from '../support/account-model.ts';
 import { compareBytes, holdAt, type StatementLine, statementOf } from '../support/account-reports.ts';
+import { budgetsAsRead } from '../support/budget-model.ts';
 
 export interface ReplayedHistory {
   readonly model: AccountModel;
   /** The whole log, from offset 1. */
   readonly log: readonly CommittedTransaction[];
+  /** The time of the cluster. */
+  readonly now: number;
 }
 
 export const PREFIXES = ['', 'users:', 'users:a', 'zoë', '口', 'none'];
@@ -24,7 +27,8 @@ export async function compareReads(accounts: AccountReads, history: ReplayedHist
   const all = [...books.accounts.values()].sort(byId);
   const asRead = (account: Account) => {
     const { openedWith: _, ...fields } = account;
-    return { ...fields, balance: balanceOf(account), available: availableOf(account), offset };
+    const budgets = budgetsAsRead(books.budgets, account.id, { timestamp: history.now });
+    return { ...fields, ...budgets, balance: balanceOf(account), available: availableOf(account), offset };
   };
   const ids = [...all.map(({ id }) => id), 'unknown'];
   assert.deepEqual(await accounts.get(ids), [...all.map(asRead), undefined]);
@@ -38,7 +42,7 @@ export async function compareReads(accounts: AccountReads, history: ReplayedHist
     const listed = await collect(accounts.holds(id));
     // The model does not record which holds one transaction placed, so `account-paging` checks the order.
     assert.deepEqual(listed.map(({ cursor: _, ...hold }) => hold).sort(byId), holds.sort(byId));
-    await compareStatement(accounts, { ...history, id }, random);
+    await compareStatement(accounts, { model: history.model, log: history.log, id }, random);
   }
 }
 
@@ -58,7 +62,7 @@ export async function compareHolds(accounts: AccountReads, { model, log }: Repla
 
 async function compareStatement(
   accounts: AccountReads,
-  { model, log, id }: ReplayedHistory & { id: string },
+  { model, log, id }: Omit<ReplayedHistory, 'now'> & { id: string },
   random: Random,
 ): Promise<void> {
   const lines = await collect(accounts.statement(id));

@@ -254,8 +254,8 @@ export const ACCOUNT_BUGS = {
   'read-sees-pending-effects': {
     story: 'The leader answers a read with the balances of transactions that may never commit.',
     file: 'consensus/node/accounts/account-reads.js',
-    find: 'account && stateOf(account)',
-    replace: 'account && stateOf({ ...account, ...this.#replica.ledger.pendingAccount(account.id) })',
+    find: 'account && stateOf(account,',
+    replace: 'account && stateOf({ ...account, ...this.#replica.ledger.pendingAccount(account.id) },',
     also: [
       {
         file: LEDGER,

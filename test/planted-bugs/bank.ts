@@ -7,6 +7,7 @@ import { ARCHIVE_LOSS_BUGS } from './archive-loss-bugs.ts';
 import { ARCHIVER_BUGS } from './archiver-bugs.ts';
 import { BOOKKEEPING_BUGS } from './bookkeeping-bugs.ts';
 import { BROKER_LINK_BUGS } from './broker-link-bugs.ts';
+import { BUDGET_BUGS } from './budget-bugs.ts';
 import type { Bug } from './bug.ts';
 import { CARD_BUGS } from './card-bugs.ts';
 import { CLUSTER_BUGS } from './cluster-bugs.ts';
@@ -73,6 +74,7 @@ export const BANK: readonly PlantedBug[] = [
   FENCING_BUGS,
   RECONCILE_BUGS,
   needing(['refunds'], REFUND_BUGS),
+  BUDGET_BUGS,
   needing(['key-transfers', 'no-accounts'], KEY_TRANSFER_BUGS),
   RECOVERY_BUGS,
   needing(['restore-recovery'], PAUSE_BUGS),

@@ -1,4 +1,5 @@
 // The operations, state and history of the naive model of accounts (account-model.ts), as plain values.
+import { type BudgetBooks, type BudgetSettings, namesBudgets } from './budget-model.ts';
 
 export const COUNTER_MAX = 2n ** 128n - 1n;
 /** How far a value date may be ahead of the cluster's time. */
@@ -24,6 +25,7 @@ export const REASONS = [
   'EXCEEDS_ORIGINAL',
   'PERIOD_CLOSED',
   'CONDITION_FAILED',
+  'BUDGET_EXCEEDED',
 ] as const;
 
 export type Reason = (typeof REASONS)[number];
@@ -60,12 +62,12 @@ export type Grant = {
   readonly holdsMax?: number;
 } & { readonly [List in Right]: readonly string[] };
 
-/** The cluster formats with accounts. Formats 4 and 5 log the requests of format 3 as that format does. */
-export type Format = 2 | 3 | 4 | 5;
+/** The cluster formats with accounts. Later formats log the requests of format 3 as that format does. */
+export type Format = 2 | 3 | 4 | 5 | 6;
 
 export type Operation =
-  | { readonly kind: 'open'; readonly id: string; readonly asset: string; min?: Limit; max?: Limit; metadata?: Metadata }
-  | { readonly kind: 'update'; readonly id: string; min?: Limit; max?: Limit; status?: Status; metadata?: Metadata }
+  | ({ readonly kind: 'open'; readonly id: string; readonly asset: string; min?: Limit; max?: Limit; metadata?: Metadata } & BudgetSettings)
+  | ({ readonly kind: 'update'; readonly id: string; min?: Limit; max?: Limit; status?: Status; metadata?: Metadata } & BudgetSettings)
   /** With `sources`, `from` is empty. */
   | ({ readonly kind: 'leg'; upTo?: boolean; atLeast?: bigint; force?: boolean; sources?: readonly Source[] } & Leg)
   | ({ readonly kind: 'hold'; readonly id: string; expiresInMs?: number; expiresAt?: number; upTo?: boolean; atLeast?: bigint } & Leg)
@@ -134,6 +136,8 @@ export interface Transaction extends Request {
   readonly scope?: string | undefined;
   /** It was admitted during the pause after a restore, in which no hold counts as expired. */
   readonly isPaused?: boolean;
+  /** The time zones that its leader lacks. */
+  readonly lackedZones?: readonly string[] | undefined;
 }
 
 export type Reference = Pick<Transaction, 'key' | 'offset'>;
@@ -171,7 +175,7 @@ export interface Details extends RefundLinks {
   readonly effectiveAt: number;
   /** Including the inherited ones. */
   readonly tags: Tags;
-  readonly changed: readonly Pick<Account, 'id' | 'asset' | 'min' | 'max' | 'status' | 'metadata'>[];
+  readonly changed: readonly (Pick<Account, 'id' | 'asset' | 'min' | 'max' | 'status' | 'metadata'> & BudgetSettings)[];
   readonly reverses: readonly Reference[];
   readonly refundedLegs: readonly { readonly leg: number; readonly offset: number; readonly originalLeg: number }[];
   /** Positions in `legs`. */
@@ -196,7 +200,7 @@ export interface Version extends Details, Omit<Transaction, 'tags' | 'effectiveA
   readonly legs: readonly Leg[];
   readonly captures: readonly Capture[];
   readonly refunds: readonly Refund[];
-  /** Whether a late clearing or a refund is `INVALID`. The request is then not logged. */
+  /** Whether a late clearing, a refund or a time zone is `INVALID`. The request is then not logged. */
   readonly isInvalid: boolean;
   readonly books: Books;
   /** The offsets of the originals and ended holds that it refers to, whose details are only in the log. */
@@ -216,6 +220,8 @@ export interface Books {
   readonly closedBefore: number;
   /** By name. */
   readonly grants: ReadonlyMap<string, Grant>;
+  /** By the id of an account that has ever had a budget or a group, or has been a group. */
+  readonly budgets: BudgetBooks;
 }
 
 export const NO_ATTEMPT: Attempt = { from: undefined, to: undefined, amount: undefined };
@@ -239,6 +245,7 @@ export function hasRight(grant: Grant, right: Right, id: string): boolean {
 
 /** The request is `NOT_FINALIZED` below this cluster format. */
 export function formatNeeded({ operations, tags = {}, effectiveAt }: Request): Format {
+  if (operations.some((operation) => (operation.kind === 'open' || operation.kind === 'update') && namesBudgets(operation))) return 6;
   if (operations.some(hasFormat5Fields)) return 5;
   if (operations.some((operation) => operation.kind === 'grant' && hasFormat4Fields(operation))) return 4;
   const isNew = (operation: Operation): boolean => {

@@ -1,6 +1,17 @@
 // Invariants that must hold after every account transaction, independently of the rules. They catch bugs that the model
 // and the implementation share.
-import { type Account, availableOf, type Books, balanceOf, COUNTER_MAX, type Leg, type Operation, totalsOf } from './account-books.ts';
+import {
+  type Account,
+  availableOf,
+  type Books,
+  balanceOf,
+  COUNTER_MAX,
+  type Leg,
+  type Operation,
+  totalsOf,
+  type Version,
+} from './account-books.ts';
+import { PERIODS } from './budget-model.ts';
 
 const NO_COUNTERS = { debits: 0n, credits: 0n, heldDebits: 0n, heldCredits: 0n };
 
@@ -20,6 +31,26 @@ export function brokenInvariant(before: Books, after: Books, operations: readonl
     if (debits < earlier.debits || credits < earlier.credits) return `a posted counter of ${id} decreases`;
     const broken = brokenLimit(earlier, account, { operations, books: after });
     if (broken !== undefined) return broken;
+  }
+  return undefined;
+}
+
+/** Like `brokenInvariant`, for the invariants of budgets in docs/internals/accounts.md. */
+export function brokenBudget(before: Books, { operations, books, outcome }: Version, { isPaused = false } = {}): string | undefined {
+  if (books.budgets === before.budgets) return undefined;
+  if ('declined' in outcome) return 'a decline changes a count';
+  const isForced = operations.some((operation) => operation.kind === 'capture' && operation.excess === 'forced');
+  for (const [id, { budget, counts }] of books.budgets) {
+    const isUpdated = operations.some((operation) => operation.kind === 'update' && operation.id === id && operation.budget !== undefined);
+    for (const period of PERIODS) {
+      const [earlier, count] = [before.budgets.get(id)?.counts[period], counts[period]];
+      if (count === undefined) continue;
+      if (count.used < 0n) return `the ${period} of ${id} is negative`;
+      if (isUpdated) continue;
+      if (earlier !== undefined && count.first < earlier.first) return `the ${period} of ${id} goes back`;
+      const hasGrown = count.used > (earlier?.first === count.first ? earlier.used : 0n);
+      if (hasGrown && count.used > (budget?.[period] ?? 0n) && !isForced && !isPaused) return `${id} exceeds its ${period}`;
+    }
   }
   return undefined;
 }

@@ -13,6 +13,7 @@ const NO_BOOKS: Books = {
   clearedLate: new Set(),
   closedBefore: Number.NEGATIVE_INFINITY,
   grants: new Map(),
+  budgets: new Map(),
 };
 
 export class AccountModel {

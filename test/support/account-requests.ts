@@ -17,6 +17,7 @@ import {
   type Request,
 } from './account-books.ts';
 import { AccountLabels } from './account-labels.ts';
+import { BudgetOperations } from './budget-operations.ts';
 import { CardOperations } from './card-operations.ts';
 import { RefundOperations } from './refund-operations.ts';
 
@@ -43,6 +44,8 @@ export interface AccountRequestsOptions {
   readonly cards?: { readonly clock: () => number; readonly format: () => Format; readonly share?: number } | undefined;
   /** Adds the operations of refund-operations.ts. */
   readonly hasRefunds?: boolean | undefined;
+  /** Adds the operations of budget-operations.ts, with these time zones. */
+  readonly budgetZones?: readonly string[] | undefined;
 }
 
 /** Amounts of this asset go up to the largest counter. */
@@ -56,8 +59,9 @@ const ACCOUNTS_MAX = 24;
 const RECENT = 6;
 const CARDS_SHARE = 0.45;
 const REFUNDS_SHARE = 0.7;
-/** Before the cluster has their format. */
-const EARLY_REFUNDS_SHARE = 0.1;
+const BUDGETS_SHARE = 0.85;
+/** Of refunds or budgets, before the cluster has their format. */
+const EARLY_SHARE = 0.1;
 const TIME_LIMITS_MS = [0, 1, 2, 5, 20, 500, 5_000];
 
 const WEIGHTS: Readonly<Record<BasicCall, number>> = {
@@ -91,6 +95,7 @@ export class AccountRequests {
   readonly #labels: AccountLabels;
   readonly #cards: CardOperations | undefined;
   readonly #refunds: RefundOperations | undefined;
+  readonly #budgets: BudgetOperations | undefined;
   /** The operations of the next requests. */
   readonly #planned: Operation[][] = [];
   readonly #keys: string[] = [];
@@ -107,6 +112,7 @@ export class AccountRequests {
     this.#cards = options.cards && new CardOperations(random.fork('cards'), { ...options, ...options.cards, ...choices });
     const someKey = () => this.#reverse().of;
     this.#refunds = options.hasRefunds ? new RefundOperations(random.fork('refunds'), { ...options, ...choices, someKey }) : undefined;
+    this.#budgets = options.budgetZones && new BudgetOperations(random.fork('budgets'), { ...options, zones: options.budgetZones });
   }
 
   /** Returns a well-formed request, which occasionally reuses the key of an earlier one. */
@@ -131,8 +137,10 @@ export class AccountRequests {
   #content(key: string, { isOld }: { readonly isOld: boolean }): Pick<AccountRequest, 'call' | 'operations'> {
     const random = this.#random;
     if (!this.#options.books().accounts.has('bank')) return { call: 'open', operations: FIRST_ACCOUNTS };
-    const isEarly = (this.#options.cards?.format() ?? 5) < 5;
-    if (this.#refunds !== undefined && random.chance(isEarly ? EARLY_REFUNDS_SHARE : REFUNDS_SHARE)) return this.#refunds.next(key);
+    const format = this.#options.cards?.format() ?? 6;
+    if (this.#budgets !== undefined && random.chance(format < 6 ? EARLY_SHARE : BUDGETS_SHARE)) return this.#budgets.next(key);
+    const isEarly = format < 5;
+    if (this.#refunds !== undefined && random.chance(isEarly ? EARLY_SHARE : REFUNDS_SHARE)) return this.#refunds.next(key);
     if (this.#cards !== undefined && !isOld && this.#planned.length === 0 && random.chance(this.#options.cards?.share ?? CARDS_SHARE))
       this.#planned.push(...this.#cards.next());
     const planned = this.#planned.shift();

@@ -29,6 +29,7 @@ import {
   type Transaction,
   type Version,
 } from './account-books.ts';
+import { BudgetDraft, type BudgetSettings, settingsOf } from './budget-model.ts';
 import { amountsOf, isInvalidRefund, isTarget, payersPart, refundLinksOf, reversalsOf, sharesOf, sumOf } from './refund-model.ts';
 
 /** Format 2 records none of these. */
@@ -62,6 +63,7 @@ export class Draft {
   readonly clearedLate: Set<string>;
   closedBefore: number;
   grants: ReadonlyMap<string, Grant>;
+  readonly #budgets: BudgetDraft;
   readonly #before: Books;
   readonly #history: History;
   readonly #transaction: Transaction;
@@ -91,6 +93,7 @@ export class Draft {
     this.clearedLate = new Set(books.clearedLate);
     this.closedBefore = books.closedBefore;
     this.grants = books.grants;
+    this.#budgets = new BudgetDraft(books.budgets, transaction);
     this.#before = books;
     this.#history = history;
     this.#transaction = transaction;
@@ -125,7 +128,7 @@ export class Draft {
     const { accounts, holds, reversals, clearedLate, closedBefore, grants } = this;
     const balances = Object.fromEntries([...this.#touched].map((id) => [id, balanceOf(this.#account(id))]));
     const outcome = { legs: this.#legs, balances, holds: this.#changedHolds, created: this.#created };
-    const books = { accounts, holds, reversals, clearedLate, closedBefore, grants };
+    const books = { accounts, holds, reversals, clearedLate, closedBefore, grants, budgets: this.#budgets.books };
     const links = { reverses: this.#links.reverses, ...refundLinksOf(this.#links), refundedLegs: this.#refundedLegs };
     const details = format === 3 && { changed: this.#changed, ...links, forcedLegs: this.#forcedLegs };
     return { ...common, ...details, outcome, legs: this.#legs, captures: this.#captures, refunds: this.#refunds, books };
@@ -151,7 +154,7 @@ export class Draft {
     if (operation.kind === 'open') this.#open(operation);
     else if (operation.kind === 'update') this.#update(operation);
     else if (operation.kind === 'leg' && operation.sources !== undefined) this.#draw(operation, operation.sources);
-    else if (operation.kind === 'leg') this.#post({ ...operation, amount: this.#check(operation) });
+    else if (operation.kind === 'leg') this.#transfer(operation);
     else if (operation.kind === 'hold') this.#hold(operation);
     else if (operation.kind === 'adjust') this.#adjust(operation);
     else if (operation.kind === 'require') this.#require(operation);
@@ -173,15 +176,19 @@ export class Draft {
     this.grants = grants;
   }
 
-  #open({ id, asset, min = 0n, max = null, metadata = {} }: OperationOf<'open'>): void {
+  #open(operation: OperationOf<'open'>): void {
+    const { id, asset, min = 0n, max = null, metadata = {} } = operation;
     const existing = this.accounts.get(id);
     if (existing === undefined) {
+      this.#checkBudgetSettings({ id, asset }, operation);
+      this.#budgets.open(id, operation);
       const counters = { debits: 0n, credits: 0n, heldDebits: 0n, heldCredits: 0n };
       this.accounts.set(id, { id, asset, ...counters, min, max, status: 'open', metadata, openedWith: { min, max } });
       this.#created.push(id);
-      this.#changed.push({ id, asset, min, max, status: 'open', metadata });
-    } else if (existing.asset !== asset || ![existing, existing.openedWith].some((limits) => limits.min === min && limits.max === max)) {
-      this.#decline('ACCOUNT_EXISTS', id);
+      this.#changed.push({ id, asset, min, max, status: 'open', metadata, ...settingsOf(this.#budgets.books, id) });
+    } else {
+      const hasLimits = [existing, existing.openedWith].some((limits) => limits.min === min && limits.max === max);
+      if (existing.asset !== asset || !hasLimits || !this.#budgets.matches(id, operation)) this.#decline('ACCOUNT_EXISTS', id);
     }
     this.#touched.add(id);
   }
@@ -190,12 +197,39 @@ export class Draft {
     const account = this.#account(update.id);
     const { min = account.min, max = account.max, status = account.status, metadata = account.metadata } = update;
     this.accounts.set(account.id, { ...account, min, max, status, metadata });
-    this.#changed.push({ id: account.id, asset: account.asset, min, max, status, metadata });
+    this.#checkBudgetSettings(account, update);
+    this.#budgets.update(account.id, update);
+    this.#changed.push({
+      id: account.id,
+      asset: account.asset,
+      min,
+      max,
+      status,
+      metadata,
+      ...settingsOf(this.#budgets.books, account.id),
+    });
     this.#touched.add(account.id);
   }
 
+  #checkBudgetSettings({ id, asset }: Pick<Account, 'id' | 'asset'>, settings: BudgetSettings): void {
+    this.#isInvalid ||= this.#budgets.hasUnknownZone(id, settings);
+    for (const group of settings.budgetGroups ?? []) if (this.#account(group).asset !== asset) this.#decline('ASSET_MISMATCH', group);
+  }
+
+  #transfer(leg: Leg & { readonly force?: boolean }): void {
+    const amount = this.#check(leg);
+    this.#post({ ...leg, amount });
+    if (leg.force !== true) this.#budgets.spend(leg.from, amount);
+  }
+
+  #declineForBudget({ owner, payer }: { readonly owner: string; readonly payer: string }): never {
+    const { scope } = this.#transaction;
+    const grant = scope === undefined ? undefined : this.grants.get(scope);
+    this.#decline('BUDGET_EXCEEDED', grant === undefined || hasRight(grant, 'read', owner) ? owner : payer);
+  }
+
   /** Checks a leg or a new hold, in the documented order of reasons. Returns the amount that moves. */
-  #check(leg: Leg & { readonly upTo?: boolean; readonly atLeast?: bigint; readonly force?: boolean }): bigint {
+  #check(leg: Leg & { readonly upTo?: boolean; readonly atLeast?: bigint; readonly force?: boolean; readonly isRefund?: boolean }): bigint {
     const from = this.#account(leg.from);
     const to = this.#account(leg.to);
     if (from.asset !== to.asset) this.#decline('ASSET_MISMATCH', from.id);
@@ -203,8 +237,10 @@ export class Draft {
     if (from.status === 'frozen' && leg.force !== true) this.#decline('ACCOUNT_FROZEN', from.id);
     const mayDebit = from.min === null ? undefined : availableOf(from) - from.min;
     const mayCredit = to.max === null ? undefined : to.max - balanceOf(to) - to.heldCredits;
+    const rooms = leg.force === true || leg.isRefund === true ? [] : this.#budgets.roomsOf(from.id);
     let { amount } = leg;
     if (leg.upTo === true) {
+      amount = leastOf([amount, ...rooms.map(({ room }) => room)]);
       if (mayDebit !== undefined && amount > mayDebit) amount = mayDebit;
       if (mayCredit !== undefined && amount > mayCredit) amount = mayCredit;
       const { atLeast = 0n } = leg;
@@ -214,6 +250,7 @@ export class Draft {
     if (to.credits + to.heldCredits + amount > COUNTER_MAX) this.#decline('OVERFLOW', to.id);
     if (amount === 0n || (leg.force === true && this.#mayExceedMax(to.id))) return amount;
     if (mayDebit !== undefined && amount > mayDebit && leg.force !== true) this.#decline('INSUFFICIENT_FUNDS', from.id);
+    for (const { owner, room } of rooms) if (amount > room) this.#declineForBudget({ owner, payer: from.id });
     if (mayCredit !== undefined && amount > mayCredit) this.#decline('LIMIT_EXCEEDED', to.id);
     return amount;
   }
@@ -237,9 +274,21 @@ export class Draft {
     if (sumOf(offers) < required) this.#decline('INSUFFICIENT_FUNDS', payers.at(-1)?.id);
     const room = payee.max === null ? amount : payee.max - balanceOf(payee) - payee.heldCredits;
     const total = room < required ? required : leastOf([amount, room]);
+    const trial = this.#budgets.copy();
+    const given: bigint[] = [];
+    const limits: { owner: string; payer: string }[] = [];
+    for (const [at, { id: payer }] of payers.entries()) {
+      const wanted = leastOf([offers[at] as bigint, total - sumOf(given)]);
+      const tooSmall = trial.roomsOf(payer).filter((one) => one.room < wanted);
+      limits.push(...tooSmall.map(({ owner }) => ({ owner, payer })));
+      given.push(leastOf([wanted, ...tooSmall.map((one) => one.room)]));
+      trial.spend(payer, given[at] as bigint);
+    }
+    const [limit] = limits;
+    if (limit !== undefined && sumOf(given) < required) this.#declineForBudget({ ...limit, payer: attempt(limit.payer).id });
     for (const [at, { id }] of payers.entries()) {
-      const leg = { from: attempt(id).id, to, amount: leastOf([offers[at] as bigint, total - sumOf(offers.slice(0, at))]) };
-      if (leg.amount > 0n) this.#post({ ...leg, amount: this.#check(leg) });
+      const leg = { from: attempt(id).id, to, amount: given[at] as bigint };
+      if (leg.amount > 0n) this.#transfer(leg);
     }
   }
 
@@ -265,6 +314,7 @@ export class Draft {
     if (this.holds.has(id)) this.#decline('HOLD_EXISTS');
     const amount = this.#check({ from, to, amount: wanted, upTo, atLeast });
     this.#reserve({ from, to, amount });
+    this.#budgets.spend(from, amount, id);
     const expiry = expiresInMs === undefined ? expiresAt : this.#timestamp + expiresInMs;
     this.#setHold({ id, from, to, amount, state: 'open', expiresAt: expiry === undefined ? undefined : Math.max(0, expiry) });
   }
@@ -278,6 +328,8 @@ export class Draft {
       return;
     }
     if (by > 0n) this.#check({ ...hold, amount: by });
+    if (by > 0n) this.#budgets.spend(hold.from, by);
+    else this.#budgets.free(hold.from, -by, id);
     this.#reserve({ ...hold, amount: by });
     this.#setHold({ ...hold, amount, expiresAt: expiresAt === undefined ? hold.expiresAt : Math.max(0, expiresAt) });
   }
@@ -296,6 +348,7 @@ export class Draft {
     if (excess > 0n && capture.excess === undefined) this.#decline('EXCEEDS_HOLD');
     this.#checkNotClosed(hold);
     if (excess > 0n) this.#check({ ...hold, amount: excess, force: capture.excess === 'forced' });
+    this.#budgets.spend(hold.from, excess);
     this.#reserve({ ...hold, amount: excess - amount });
     this.#post({ ...hold, amount, force: capture.excess === 'forced' });
     this.#captures.push({ hold: hold.id, amount, excess, isLate: false });
@@ -311,6 +364,7 @@ export class Draft {
     else this.#attempts = end === undefined || this.#consult(end) ? [{ from: hold.from, to: hold.to, amount }] : [];
     if (hold.state === 'open') this.#end(hold, 'expired');
     this.#post({ ...hold, amount: this.#check({ ...hold, amount, force: true }), force: true });
+    this.#budgets.spend(hold.from, amount);
     this.#captures.push({ hold: hold.id, amount, excess: amount, isLate: true });
     this.#changedHolds.push({ ...hold, state: hold.state === 'open' ? 'expired' : hold.state, amount: 0n });
     this.clearedLate.add(hold.id);
@@ -372,7 +426,7 @@ export class Draft {
     const { force = false } = operation;
     for (const { at, leg } of posted) {
       this.#attempts.push(leg);
-      if (leg.amount !== 0n) this.#check({ ...leg, force });
+      if (leg.amount !== 0n) this.#check({ ...leg, force, isRefund: true });
       if (!isWhole) this.#refundedLegs.push({ leg: this.#legs.length, offset, originalLeg: at });
       this.#post({ ...leg, force });
       this.#position++;
@@ -450,6 +504,7 @@ export class Draft {
   }
 
   #end(hold: Hold, state: Hold['state']): void {
+    this.#budgets.free(hold.from, hold.amount, hold.id);
     this.#reserve({ ...hold, amount: -hold.amount });
     this.#setHold({ ...hold, state });
   }

@@ -239,6 +239,12 @@ export class DescribedWrites {
         return { eq: undefined, gte: random.chance(0.9) ? -(10n ** 9n) : amount(), lte: undefined };
       case 'limit':
         return random.pick([null, -amount(), amount(), 1_000n]);
+      case 'budget': {
+        const amounts = random.pick([{ day: 400n }, { day: amount(), month: 900n }, { week: 300n }]);
+        return random.chance(0.2) ? null : { ...amounts, timeZone: random.pick(['UTC', 'Asia/Tokyo']) };
+      }
+      case 'groups':
+        return random.shuffle(FIRST_ACCOUNTS).slice(0, random.integer(0, 2));
       case 'metadata':
         return `{"n":${random.integer(0, 2)}}`;
       case 'flag':

@@ -3,6 +3,7 @@
 import {
   type Account,
   type Books,
+  type Decline,
   type Effects,
   type Grant,
   hasRight,
@@ -180,8 +181,17 @@ export class Scope {
         const setsLimit =
           operation.kind === 'open'
             ? min === null || min < 0n
-            : [operation.min, operation.max, operation.status].some((value) => value !== undefined);
-        return [...unless(this.has('manage', id), 'manage'), ...unless(!setsLimit || this.has('force', id), 'force for a limit')];
+            : [operation.min, operation.max, operation.status, operation.budget, operation.budgetGroups].some(
+                (value) => value !== undefined,
+              );
+        const managed = [id, ...(operation.budgetGroups ?? [])];
+        return [
+          ...unless(
+            managed.every((one) => this.has('manage', one)),
+            'manage',
+          ),
+          ...unless(!setsLimit || this.has('force', id), 'force for a limit'),
+        ];
       }
       case 'leg':
       case 'hold':
@@ -285,6 +295,12 @@ export class Scope {
       refundedLegs: isFull ? version.refundedLegs : [],
       ...this.#visibleLinks(version),
     };
+  }
+
+  /** It names the payer instead of a budget's owner that the caller may not read. */
+  visibleDecline(decline: Decline, { attempt }: Version): Decline {
+    const isHidden = decline.reason === 'BUDGET_EXCEEDED' && !this.has('read', decline.account ?? '');
+    return isHidden ? { ...decline, account: attempt.from } : decline;
   }
 
   visibleLine(line: StatementLine) {

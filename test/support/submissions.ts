@@ -13,7 +13,7 @@ export function idOf(number: number): Uint8Array {
 }
 
 /** A generated key: 7 bytes of creation offset, then `number`. */
-export function generated(number: number, creationOffset = 0): Key {
+export function generated(number: number, creationOffset = 0): Key & { readonly kind: 'generated' } {
   const id = idOf(number);
   const view = new DataView(id.buffer);
   view.setUint32(3, creationOffset);

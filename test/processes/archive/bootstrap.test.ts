@@ -41,7 +41,7 @@ test('empty nodes wait for a restore, even if the creator of the genesis has no 
   }
   await ready(cluster);
   assert.equal(await pay(), true);
-  assert.match((await run('upgrade', 'finalize')).out, /^nothing to do: the cluster already has format 5/);
+  assert.match((await run('upgrade', 'finalize')).out, /^nothing to do: the cluster already has format 6/);
 });
 
 test('an empty node starts a new ledger with an unused location or without an archive, and the old one stays restorable', async (context) => {

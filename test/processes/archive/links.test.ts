@@ -89,7 +89,7 @@ describe('a cluster whose archive.url has changed', () => {
     const { gaps, earlierArchives } = JSON.parse(await succeeds(['backup', 'verify', ...words, '-o', 'json']));
     assert.deepEqual([gaps, earlierArchives], [[], [urlOf('A')]]);
     const { ledger } = await recover(context, 'from-archive', { words });
-    assert.equal(await ledger.clusterFormat(), 5);
+    assert.equal(await ledger.clusterFormat(), 6);
   });
 
   test('is restored from an online backup, and again from an online backup of the restored cluster', async (context) => {

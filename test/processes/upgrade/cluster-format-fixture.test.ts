@@ -2,7 +2,7 @@
 // wrote those of format 2: three accounts, a deposit, a reversed transfer, a decline, an open and a captured hold, a
 // snapshot, and one more transfer. Those of format 3 have the history of format-3-history.ts, as does
 // release-f47f8a6, which version 0.3.0 wrote together with an archive and the messages of its client. Those of
-// formats 4 and 5 have that of format-N-history.ts. Later releases have every history from 3 up to their format.
+// formats 4 to 6 have that of format-N-history.ts. Later releases have every history from 3 up to their format.
 
 import assert from 'node:assert/strict';
 import { cp, readFile } from 'node:fs/promises';
@@ -16,11 +16,14 @@ import { copying, type FixtureNode, restoring, startFixtureNode } from '../../su
 import { checkFormat3History } from '../../support/format-3-history.ts';
 import { checkFormat4History, FORMAT_4_GRANTS } from '../../support/format-4-history.ts';
 import { checkFormat5History, checkRefundsInParts, FORMAT_5_GRANT } from '../../support/format-5-history.ts';
+import { checkFormat6History } from '../../support/format-6-history.ts';
 import { temporaryDirectory } from '../../support/processes.ts';
 import { decodeSubmitRequest } from '../../support/submit-request.ts';
 
 interface Fixture {
   readonly path: string;
+  /** The format of a node that has started on it. Default: 5. */
+  readonly format?: number;
   readonly check: (ledger: Ledgerline, url: string) => Promise<void>;
 }
 
@@ -29,6 +32,7 @@ const FORMATS: readonly Fixture[] = [
   { path: 'test/fixtures/cluster-format-3', check: (ledger) => checkFormat3History(ledger) },
   { path: 'test/fixtures/cluster-format-4', check: checkFormat4History },
   { path: 'test/fixtures/cluster-format-5', check: checkFormat5History },
+  { path: 'test/fixtures/cluster-format-6', format: 6, check: checkFormat6History },
 ];
 const RELEASES: Readonly<Record<string, Fixture>> = {
   '0.3.0': { path: 'test/fixtures/release-f47f8a6', check: (ledger) => checkFormat3History(ledger) },
@@ -39,8 +43,8 @@ const RELEASES: Readonly<Record<string, Fixture>> = {
   '0.8.0': { path: 'test/fixtures/release-f702801', check: checkAllHistories },
 };
 
-async function checkNode({ check }: Fixture, { cluster, ledger }: FixtureNode): Promise<void> {
-  assert.equal(await ledger.clusterFormat(), 5);
+async function checkNode({ format = 5, check }: Fixture, { cluster, ledger }: FixtureNode): Promise<void> {
+  assert.equal(await ledger.clusterFormat(), format);
   await check(ledger, cluster.url);
 }
 

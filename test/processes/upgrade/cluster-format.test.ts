@@ -57,11 +57,11 @@ test('finalizing a new cluster changes nothing, is audited, and names the member
   for (const id of cluster.ids()) cluster.startNode(id);
   await ready(cluster, { everyNode: true });
   await using ledger = await connect(cluster);
-  assert.deepEqual(await ledger.finalizeUpgrade(), { format: 5, changed: false, pending: [] });
+  assert.deepEqual(await ledger.finalizeUpgrade(), { format: 6, changed: false, pending: [] });
   assert.equal(await ledger.committedOffset(), 0);
   const audits = () => Promise.all(cluster.ids().map((id) => readFile(join(scratch, id), 'utf8')));
   await until('it is audited', async () => /"event":"finalize-upgrade"/.test((await audits()).join()));
   const leader = await leaderOf(cluster);
   await cluster.kill(leader);
-  assert.deepEqual(await ledger.finalizeUpgrade(), { format: 5, changed: false, pending: [leader] });
+  assert.deepEqual(await ledger.finalizeUpgrade(), { format: 6, changed: false, pending: [leader] });
 });

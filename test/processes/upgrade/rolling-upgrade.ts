@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Ledgerline } from '@ledgerline/client';
+import { NEWEST_CLUSTER_FORMAT } from '#model/formats.js';
 import { Random } from '../../../cmd/shared/random.ts';
 import type { DevCluster } from '../../../cmd/testkit/dev-cluster.ts';
 import { VERSION } from '../../../rpc/version.ts';
@@ -25,7 +26,8 @@ import { Exits, keptOnFailure, Operator, Reader } from '../cluster/replacement.t
 /** How long each variant repeats the upgrade and rollback. With 0, it runs once. */
 const SECONDS = Number(process.env.LEDGERLINE_UPGRADE_SECONDS ?? 0);
 const SEED = Number(process.env.LEDGERLINE_UPGRADE_SEED ?? Math.floor(Math.random() * 2 ** 32));
-const NEWEST_FORMAT = 5;
+/** The newest format of the last release. */
+const RELEASED_FORMAT = 5;
 const NODES = ['n1', 'n2', 'n3'];
 /** Probability that another node is killed while one is switching builds. */
 const KILL_CHANCE = SECONDS > 0 ? 0.5 : 0;
@@ -33,7 +35,7 @@ const KILL_CHANCE = SECONDS > 0 ? 0.5 : 0;
 interface Variant {
   readonly name: string;
   /** The cluster format before the upgrade. */
-  readonly format: 1 | typeof NEWEST_FORMAT;
+  readonly format: 1 | typeof RELEASED_FORMAT;
   readonly storage: Readonly<Record<string, unknown>>;
   readonly load: LoadOptions;
   /** Whether nodes take snapshots continuously and compare their states. Otherwise the test requests one. */
@@ -46,7 +48,7 @@ interface Variant {
  */
 export const SNAPSHOTS: Variant = {
   name: 'snapshots replace the log',
-  format: NEWEST_FORMAT,
+  format: RELEASED_FORMAT,
   storage: { retention: 'snapshot', snapshotInterval: '512KiB' },
   load: { writers: 3, valueBytes: 100, recordBytes: 16 * 1024, thinkTimeMs: 160 },
   takesSnapshots: true,
@@ -151,30 +153,21 @@ async function checkVersions({ programs }: World, ledger: Ledgerline): Promise<v
 }
 
 /** It needs the newest format. */
-const GRANT = { key: 'grant', name: 'support', keyPrefix: 'support:', reverseKeys: ['pay:'] };
+const BUDGETED = { id: 'card', asset: 'EUR/2', budget: { day: 100n } };
 /** The load generators use partitions 1 and 2, and check every offset in them. */
 const ACCOUNTS_PARTITION = 3;
 
-/** After a rollback, upgrades again and finalizes. The release has the newest format, so a node can return to it. */
+/** After a rollback, upgrades again and finalizes. */
 async function upgradeForGood(world: World, ledger: Ledgerline): Promise<void> {
-  const { cluster, programs, released, finalize } = world;
-  const accounts = ledger.accounts({ partition: ACCOUNTS_PARTITION });
-  const grant = () => accounts.grant(GRANT, { deadlineMs: READY_MS });
+  const open = () => ledger.accounts({ partition: ACCOUNTS_PARTITION }).open(BUDGETED, { deadlineMs: READY_MS });
   // The first upgraded node has raised the format of the others.
-  assert.equal(await ledger.clusterFormat(), NEWEST_FORMAT);
-  const { offset } = await grant();
+  assert.equal(await ledger.clusterFormat(), RELEASED_FORMAT);
   await changeAll(world, ledger, MAIN);
-  assert.equal((await ledger.status()).isUpgradePending, undefined);
-  await finalize();
-  const [first = ''] = cluster.ids();
-  for (const program of [released.main, MAIN]) {
-    programs.set(first, program);
-    await restart(world, first, 'SIGTERM');
-    await ready(cluster, { everyNode: true });
-    await checkVersions(world, ledger);
-    const repeated = await grant();
-    assert.deepEqual([repeated.duplicate, repeated.offset], [true, offset]);
-  }
+  assert.equal((await ledger.status()).isUpgradePending, true);
+  await assert.rejects(open(), { code: 'NOT_FINALIZED', hint: /ledgerline upgrade finalize/ });
+  await world.finalize();
+  assert.equal(await ledger.clusterFormat(), NEWEST_CLUSTER_FORMAT);
+  assert.deepEqual((await open()).created, [BUDGETED.id]);
 }
 
 /** Submits through a gateway of the release until the returned function is called, which checks every key. */

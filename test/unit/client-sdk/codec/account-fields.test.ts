@@ -66,6 +66,14 @@ function sampleOf(name: string, field: codec.FieldDescription): readonly [given:
         { eq: '0', lte: '-7' },
         { eq: 0n, gte: undefined, lte: -7n },
       ];
+    case 'budget': {
+      const budget = { day: '0', month: '7', timeZone: 'Asia/Tokyo' };
+      return [budget, budget, { day: 0n, month: 7n, timeZone: 'Asia/Tokyo' }];
+    }
+    case 'groups': {
+      const accounts = ['a'.repeat(256), 'b'];
+      return [accounts, { accounts }, accounts];
+    }
     case 'flag':
       return [true, true, true];
     case 'count':

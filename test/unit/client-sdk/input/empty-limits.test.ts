@@ -13,6 +13,7 @@ type Case = readonly [method: Method, field: string, input: object];
 const LIFTING: readonly Case[] = [
   ['transfer', 'atLeast', { ...PAY, upTo: true }],
   ['open', 'max', { id: 'new', asset: 'EUR/2' }],
+  ...['budget', 'budgetGroups'].map((field): Case => ['open', field, { id: 'new', asset: 'EUR/2' }]),
   ['hold', 'atLeast', { ...PAY, id: 'other', upTo: true }],
   ['capture', 'amount', { hold: 'hold' }],
   ['reverse', 'amount', { of: 'deposit' }],
@@ -25,6 +26,7 @@ const HARMLESS: readonly Case[] = [
   ['open', 'min', { id: 'new', asset: 'EUR/2' }],
   ['update', 'min', { id: 'shop', status: 'open' }],
   ['update', 'max', { id: 'shop', status: 'open' }],
+  ...['budget', 'budgetGroups'].map((field): Case => ['update', field, { id: 'shop', status: 'open' }]),
   ['hold', 'atLeast', { ...PAY, id: 'other' }],
   ['reverse', 'amounts', { of: 'deposit', amount: 1n }],
   ['reverse', 'amount', { of: 'deposit', amounts: [1n] }],

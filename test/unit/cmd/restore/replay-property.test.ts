@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { inspect } from 'node:util';
+import { ByteReader, bytesOf } from '#model/bytes.js';
 import type { ClusterFormat } from '#model/formats.js';
 import { LINKS, type Outcome } from '#model/outcome.js';
 import { storedOutcome } from '#model/outcome-reader.js';
@@ -11,9 +12,11 @@ import { encodeTags, type WireKey } from '#protocol';
 import { earlierOf } from '../../../../cmd/restore/reconcile/replay-items.ts';
 import { type Change, isUnpaid, type LoggedTransaction, UNKNOWN_ID } from '../../../../cmd/restore/source/logged-changes.ts';
 import { Random } from '../../../../cmd/shared/random.ts';
+import { NO_BUDGETS } from '../../../../consensus/accounts/budgets.ts';
+import { decodeSettings, settingsOf } from '../../../../consensus/accounts/settings.ts';
 import { Ledger } from '../../../../consensus/ledger/ledger.ts';
 import type { AccountQuery } from '../../../../consensus/ports/account-reads.ts';
-import { mutationsOf } from '../../../../consensus/vocabulary/effects.ts';
+import { type Mutation, mutationsOf } from '../../../../consensus/vocabulary/effects.ts';
 import { postedOf } from '../../../../consensus/vocabulary/posted.ts';
 import type { SubmitResult } from '../../../../consensus/vocabulary/types.ts';
 import { envelopeHold, envelopeReference } from '../../../../rpc/protocol/envelope.ts';
@@ -87,7 +90,11 @@ function changesOf({ offset, changes }: LoggedTransaction, { answered }: History
   });
 }
 
-/** Removes what a replay changes from the answers of one cluster: offsets, entries, and the default value date. */
+function withoutBudgets(settings: string): string {
+  return settingsOf({ ...decodeSettings(settings), budgets: NO_BUDGETS }).encoded;
+}
+
+/** Removes what a replay changes from one cluster's answers: offsets, entries, default value dates and `budgetUsed`. */
 class View {
   readonly site: ReplaySite;
   readonly #sourceOffset: (offset: number) => number;
@@ -111,7 +118,7 @@ class View {
       return /outcome/i.test(name) ? this.#outcome(storedOutcome(value)) : Buffer.from(value).toString('hex');
     if (Array.isArray(value)) return value.map((one) => this.plain(one, name));
     if (typeof value !== 'object' || value === null) return value;
-    const { entry: _entry, timestamp, final: _final, ...fields } = value as Record<string, unknown>;
+    const { entry: _entry, timestamp, final: _final, budgetUsed: _used, ...fields } = value as Record<string, unknown>;
     if ('counterparty' in fields) fields.effectiveAt ??= timestamp;
     return Object.fromEntries(Object.entries(fields).flatMap(([key, one]) => (one === undefined ? [] : [[key, this.plain(one, key)]])));
   }
@@ -126,7 +133,29 @@ class View {
 
   /** What later transactions depend on, although no read shows it: the shares of refunds, for example. */
   mutations({ row }: LoggedTransaction): unknown {
-    return this.plain([...postedOf(row).mutations()].filter(({ kind }) => kind !== 'leg' && kind !== 'date'));
+    const mutations = postedOf(row)
+      .mutations()
+      .filter(({ kind }) => kind !== 'leg' && kind !== 'date');
+    // Counts and memberships have offsets, and a replayed update may state them again. `counts` compares them.
+    const comparable = (one: Mutation) => ('settings' in one ? { ...one, settings: withoutBudgets(one.settings) } : one);
+    return this.plain(mutations.filter(({ kind }) => kind !== 'counts').map(comparable));
+  }
+
+  /** The last counts of every budget, by the number of its owner. */
+  counts(): unknown {
+    const logged = this.site.log().flatMap(({ row }) =>
+      postedOf(row)
+        .mutations()
+        .filter((one) => one.kind === 'counts'),
+    );
+    const latest = new Map(logged.map(({ account, counts }) => [account, new ByteReader(bytesOf(counts))]));
+    // Only the source logs the empty counts of an update that removes nothing.
+    const sorted = [...latest].filter(([, reader]) => !reader.isAtEnd).sort(([left], [right]) => left - right);
+    return sorted.map(([account, reader]) => {
+      const counts = [];
+      while (!reader.isAtEnd) counts.push({ start: reader.u32(), sinceOffset: reader.u48(), used: reader.u128() });
+      return this.plain({ account, counts });
+    });
   }
 
   async state(): Promise<unknown> {
@@ -185,6 +214,7 @@ async function checkSeed(seed: number, formats: { source: ClusterFormat; restore
   const expected = await old.read(queries);
   for (const [at, answer] of (await now.read(queries)).entries()) assert.deepEqual(answer, expected[at]);
   assert.deepEqual(await now.state(), await old.state());
+  assert.deepEqual(now.counts(), old.counts());
   const copies = restored.log(fork + shift);
   for (const [at, original] of lost.entries()) {
     const copy = copies[at] ?? assert.fail();
@@ -226,6 +256,7 @@ for (const [source, restored, runs] of [
   [2, 5, runsOf(8, { quick: 2 })],
   [3, 3, runsOf(16, { quick: 3 })],
   [5, 5, runsOf(32, { quick: 6 })],
+  [6, 6, runsOf(32, { quick: 6 })],
 ] as const) {
   test(`a replay of cluster format ${source} in format ${restored} restores every kind of transaction`, async () => {
     const covered = new Set<string>();
@@ -249,7 +280,7 @@ const HARDSHIPS = ['a compacted log', 'a slow disk', 'a clock that was ahead', '
 /** Returns how often the hardship has affected the replay. */
 async function checkHardship(seed: number, hardship: (typeof HARDSHIPS)[number]): Promise<number> {
   const random = new Random(seed);
-  await using source = await ReplaySite.started(5);
+  await using source = await ReplaySite.started(6);
   const wasAhead = hardship === 'a clock that was ahead';
   const history = await runHistory(source, random, wasAhead ? { aheadFrom: MESSAGES / 2 } : {});
   const log = source.log();
@@ -285,6 +316,7 @@ async function checkHardship(seed: number, hardship: (typeof HARDSHIPS)[number])
     const queries = [{ kind: 'get', ids: history.writes.accounts }] as const;
     const accountsOf = async (view: View) => (await view.read(queries)).map((answer) => ({ ...Object(answer), offset: undefined }));
     assert.deepEqual(await accountsOf(now), await accountsOf(old));
+    assert.deepEqual(now.counts(), old.counts());
     const copies = site.log(fork + shift);
     for (const [at, original] of log.slice(fork).entries()) {
       const copy = copies[at] ?? assert.fail();

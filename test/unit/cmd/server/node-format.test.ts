@@ -117,7 +117,7 @@ test('the manifest of a data directory is not a finding, and does not make it a 
 
 test('a later format is refused by version, and a damaged manifest as damage', async (t) => {
   const path = await finalizedDirectory(t);
-  const body = { format: 'ledgerline data directory', version: 6 };
+  const body = { format: 'ledgerline data directory', version: 7 };
   const checksum = createHash('sha256').update(JSON.stringify(body)).digest('hex');
   await writeFile(`${path}/manifest.json`, JSON.stringify({ ...body, checksum }));
   await assert.rejects(open(path), { code: 'VERSION' });

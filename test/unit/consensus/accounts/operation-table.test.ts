@@ -35,6 +35,10 @@ const SAMPLES: readonly (readonly [ClusterFormat, Operation])[] = [
   [5, { ...LEG, from: '', sources: [{ account: 'other', atMost: 1n }, { account: 'payer' }] }],
   [2, { kind: 'open', id: 'new', asset: 'EUR/2', min: 1n, max: 2n, metadata: { tier: 1 } }],
   [2, { kind: 'update', id: 'other', min: 1n, max: 2n, status: 'frozen', metadata: { tier: 1 } }],
+  [6, { kind: 'open', id: 'new', asset: 'EUR/2', budget: { day: 1n } }],
+  [6, { kind: 'open', id: 'new', asset: 'EUR/2', budgetGroups: ['other'] }],
+  [6, { kind: 'update', id: 'other', budget: null }],
+  [6, { kind: 'update', id: 'other', budgetGroups: [] }],
   [2, { ...HOLD, expiresInMs: 9 }],
   [3, { ...HOLD, expiresAt: 0 }],
   [3, { ...HOLD, upTo: true }],
@@ -110,7 +114,7 @@ test('every operation and field is refused below its cluster format, and leaves 
   const cluster = await TestCluster.started(1, {}, { limits: DEFAULT_CLUSTER_LIMITS });
   t.after(() => cluster.close());
   const stream = cluster.partition(await cluster.leading()).openSubmitStream();
-  for (const format of [1, 2, 3, 4, 5] as const) {
+  for (const format of [1, 2, 3, 4, 5, 6] as const) {
     cluster.clusterFormat = () => format;
     for (const [at, [needed, operation]] of SAMPLES.entries()) {
       if (needed < format) continue;

@@ -138,12 +138,12 @@ test('an archive has cluster format 2 until it is raised, and a later format is 
   assert.deepEqual([await archive.clusterFormat(), (await site.store.list('')).objects], [2, ['archive.json']]);
   await Promise.all([archive.raiseFormat(3), archive.raiseFormat(3)]);
   assert.deepEqual([await archive.clusterFormat(), (await site.store.list('')).objects], [3, ['archive.json', 'cluster-format-3']]);
-  for (const format of [4, 5] as const) {
+  for (const format of [4, 5, 6] as const) {
     await archive.raiseFormat(format);
     assert.equal(await archive.clusterFormat(), format);
   }
-  await site.store.create('cluster-format-6', Uint8Array.of(0));
-  await refused(archive.clusterFormat(), 'VERSION', /cluster format 6/);
+  await site.store.create('cluster-format-7', Uint8Array.of(0));
+  await refused(archive.clusterFormat(), 'VERSION', /cluster format 7/);
 });
 
 test('checkIdentity detects a deleted, changed or replaced identity', async (t) => {

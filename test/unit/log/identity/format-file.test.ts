@@ -26,7 +26,7 @@ async function directoryWith(body: object): Promise<MemoryDisk> {
 test('a directory has format 1 without the file, and the format in it otherwise, also after a power cut', async () => {
   const disk = await emptyDirectory();
   assert.equal(await readFormat(disk, ROOT, new Set()), 1);
-  for (const format of [2, 3, 4, 5] as const) {
+  for (const format of [2, 3, 4, 5, 6] as const) {
     await writeFormatFile(disk, ROOT, format);
     disk.cutPower(() => 0.9999);
     disk.restart();
@@ -45,6 +45,6 @@ test('a flipped bit in any byte is reported as corruption', async () => {
 });
 
 test('a later version is refused by its version, and the manifest of a backup as corrupt', async () => {
-  await rejectsWith(readFormat(await directoryWith({ format: DATA_DIRECTORY_FORMAT, version: 6 }), ROOT, WITH_FILE), 'VERSION');
+  await rejectsWith(readFormat(await directoryWith({ format: DATA_DIRECTORY_FORMAT, version: 7 }), ROOT, WITH_FILE), 'VERSION');
   await rejectsWith(readFormat(await directoryWith({ format: 'ledgerline backup', version: 2 }), ROOT, WITH_FILE), 'CORRUPT');
 });

@@ -206,7 +206,7 @@ test('a port in use is reported with the next step', async (t) => {
 
 const RESTORED = 'b'.repeat(64);
 for (const [behaviour, before, after, restoredFrom] of [
-  ['a new cluster has format 5', [1, 1, 1], [5, 5, 5], undefined],
+  ['a new cluster has format 6', [1, 1, 1], [6, 6, 6], undefined],
   ['a cluster that is formed with a release has format 1', [1, undefined, 1], [1, undefined, 1], undefined],
   ['a cluster that a release composes has format 1', [undefined, 1, 1], [undefined, 1, 1], undefined],
   ['a cluster that is restored with format 1 keeps it', [1, 1, 1], [1, 1, 1], RESTORED],

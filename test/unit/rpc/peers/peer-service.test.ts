@@ -165,7 +165,7 @@ test('the handshake of format 4 keeps its bytes, and refuses 0.3.0, which format
 
 test('the handshake of format 5 keeps its bytes, and refuses 0.5.0, which format 4 accepts', () => {
   const format = new MemoryFormat(5);
-  const start = { ...START, hello: { ...HELLO, ...protocolsOf(format) } };
+  const start = { ...START, hello: { ...HELLO, ...protocolsOf(format), protocolMax: 5 } };
   const bytes = readFileSync('test/fixtures/cluster-format-5/handshake');
   assert.deepEqual([decodeStreamStart(bytes), encodeStreamStart(start)], [start, bytes]);
   for (const protocolMin of [1, 2, 3, 4]) {
@@ -173,6 +173,16 @@ test('the handshake of format 5 keeps its bytes, and refuses 0.5.0, which format
     assert.match(protocolRefusal(range, format)?.detail ?? '', /^the cluster has format 5, which needs version 0\.8\.0 or later/);
     assert.equal(protocolRefusal(range, new MemoryFormat(4)), undefined);
   }
+});
+
+test('the handshake of format 6 keeps its bytes, and refuses 0.8.0, which format 5 accepts', () => {
+  const format = new MemoryFormat(6);
+  const start = { ...START, hello: { ...HELLO, ...protocolsOf(format) } };
+  const bytes = readFileSync('test/fixtures/cluster-format-6/handshake');
+  assert.deepEqual([decodeStreamStart(bytes), encodeStreamStart(start)], [start, bytes]);
+  const range = { protocolMin: 5, protocolMax: 5 };
+  assert.match(protocolRefusal(range, format)?.detail ?? '', /^the cluster has format 6, which needs version 0\.9\.0 or later/);
+  assert.equal(protocolRefusal(range, new MemoryFormat(5)), undefined);
 });
 
 test('versions of the protocol must overlap', () => {

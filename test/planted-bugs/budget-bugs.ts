@@ -1,0 +1,80 @@
+// Planted bugs of budgets, in the order of the invariants in docs/internals/accounts.md.
+import type { Bug } from './bug.ts';
+
+const RULES = 'consensus/accounts/budget-rules.js';
+const DRAFT = 'consensus/accounts/draft.js';
+const MODEL = 'unit/consensus/ledger/budget-model: budgets behave as the model, and every node stores the same counts';
+
+export const BUDGET_BUGS = {
+  'hold-returns-to-later-period': {
+    story: "Releasing Monday's hold on Tuesday makes room on Tuesday.",
+    file: DRAFT,
+    find: 'since <= placedAt;',
+    replace: 'true;',
+    unit: MODEL,
+  },
+  'hold-returns-to-new-group': {
+    story: 'A hold from before its payer joined a group makes room in that group.',
+    file: DRAFT,
+    find: 'joinedAt <= placedAt',
+    replace: 'true',
+    unit: MODEL,
+  },
+  'count-includes-earlier-hold-of-its-transaction': {
+    story: 'A count that an update begins gets back a hold that the same transaction had placed before.',
+    file: RULES,
+    find: 'draft.hasPlacedHold ? draft.offset + 1 : draft.offset',
+    replace: 'draft.offset',
+    unit: MODEL,
+  },
+  'pending-group-not-counted': {
+    story: 'Concurrent payments of two members each see the whole room of their group.',
+    file: 'consensus/accounts/pending-accounts.js',
+    find: 'this.#accounts.supersede(group.number, group, offset);',
+    replace: ';',
+    unit: MODEL,
+  },
+  'sources-ignore-earlier-sources': {
+    story: 'Each source of a leg spends the whole room of a shared group.',
+    file: RULES,
+    find: '(planned?.get(number) ?? 0n)',
+    replace: '0n',
+    unit: MODEL,
+  },
+  'budget-on-fast-path': {
+    story: 'A plain transfer is admitted from its columns, where no budget is checked.',
+    file: 'consensus/accounts/settings.js',
+    find: 'isBudgeted(budgets) ? Number.POSITIVE_INFINITY',
+    replace: 'false ? 0',
+    unit: MODEL,
+  },
+  'earlier-period-resets-count': {
+    story: 'After a change of zone, or under a leader that lacks the zone, an earlier date is spent again.',
+    file: RULES,
+    find: 'start > count.start ?',
+    replace: 'start !== count.start ?',
+    unit: MODEL,
+  },
+  'snapshot-loses-counts': {
+    story: 'A node that has loaded a snapshot has an empty count.',
+    file: 'consensus/accounts/snapshot-records.js',
+    find: 'row.settings = group.settings;',
+    replace:
+      'row.settings = withCounts(decodeSettings(group.settings), decodeSettings(group.settings).budgets.counts.map((one) => ({ ...one, used: 0n }))).encoded;',
+    also: [
+      {
+        file: 'consensus/accounts/snapshot-records.js',
+        find: 'import { assetOf }',
+        replace: 'import { assetOf, decodeSettings, withCounts }',
+      },
+    ],
+    unit: MODEL,
+  },
+  'replay-counts-now': {
+    story: "A replay counts yesterday's payments against today's budget.",
+    file: 'consensus/ledger/ledger.js',
+    find: 'replay?.countedAt ?? replay?.timestamp ?? now',
+    replace: 'now',
+    unit: 'unit/cmd/restore/replay-property: a replay of cluster format 6 in format 6 restores every kind of transaction',
+  },
+} as const satisfies Record<string, Bug>;
