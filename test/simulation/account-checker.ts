@@ -16,8 +16,9 @@ import {
   type Transaction,
   type Version,
 } from '../support/account-books.ts';
-import { brokenInvariant } from '../support/account-invariants.ts';
+import { brokenBudget, brokenInvariant } from '../support/account-invariants.ts';
 import { AccountModel } from '../support/account-model.ts';
+import { budgetCasesOf } from '../support/budget-operations.ts';
 import { cardCasesOf, cardNameOf, decidedOf } from '../support/card-cases.ts';
 import { Scope } from '../support/grant-model.ts';
 import { refundLinksOf } from '../support/refund-model.ts';
@@ -152,7 +153,8 @@ export class AccountChecker {
     if (version.isInvalid) return fail(`has an invalid late clearing or refund: ${show(operations)}`);
     if (!isDeepStrictEqual(recorded, recordedOf(version)))
       return fail(`has ${show(recorded)}, but the model has ${show(recordedOf(version))} for ${show(operations)}`);
-    const broken = brokenInvariant(before, this.model.books, operations);
+    const isPaused = (logged.paused ?? 'no') !== 'no';
+    const broken = brokenInvariant(before, this.model.books, operations) ?? brokenBudget(before, version, { isPaused });
     if (broken !== undefined) return fail(`breaks an invariant: ${broken}`);
     for (let count = this.#recordsOf(version) + orderedRecordsOf(request, version); count > 0; count--) this.#derived.push(offset);
     if (decline !== undefined) this.#coverage.hit(`accounts: declined ${decline.reason}`);
@@ -160,6 +162,9 @@ export class AccountChecker {
     if (requested !== undefined) for (const event of this.#cardCases(requested, version, before)) this.#coverage.hit(`cards: ${event}`);
     for (const event of refundCasesOf(version)) this.#coverage.hit(`refunds: ${event}`);
     if (version.partlyReverses !== undefined && requested?.term !== this.#term) this.#coverage.hit('refunds: across a failover');
+    for (const event of budgetCasesOf(before, version)) this.#coverage.hit(`budgets: ${event}`);
+    if (version.books.budgets !== before.budgets && requested !== undefined && requested.term !== this.#term)
+      this.#coverage.hit('budgets: across a failover');
     return { bytes, decline, isExpiry, version };
   }
 

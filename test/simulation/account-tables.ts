@@ -2,9 +2,12 @@
 
 import { textOfBytes } from '@ledgerline/client/internal';
 import type { AccountBook } from '../../consensus/accounts/account-book.ts';
+import type { AccountTable } from '../../consensus/accounts/account-table.ts';
+import type { Budgets } from '../../consensus/accounts/budgets.ts';
 import { itemsOf } from '../../consensus/accounts/record-store.ts';
-import { type Account, type Hold, RIGHTS } from '../support/account-books.ts';
+import { type Account, type Books, type Hold, RIGHTS } from '../support/account-books.ts';
 import type { AccountModel } from '../support/account-model.ts';
+import { PERIODS, settingsOf } from '../support/budget-model.ts';
 import { show } from './account-checker.ts';
 import { encodedTagsOf } from './account-wire.ts';
 
@@ -45,6 +48,8 @@ export function differenceOf({ table, holds, closedBefore, grants }: AccountBook
       openedWith: { min: minAtOpening, max: maxAtOpening },
     };
     if (!isSameAccount(found, expected) || table.find(id) !== number) return `${show(found)}, not ${show(expected)}`;
+    const difference = budgetDifferenceOf(settings.budgets, { id: expected.id, table, books });
+    if (difference !== undefined) return difference;
   }
   for (const { id, tags } of itemsOf(holds.all())) {
     const expected = model.placementOf(textOfBytes(id))?.tags ?? {};
@@ -63,6 +68,22 @@ export function differenceOf({ table, holds, closedBefore, grants }: AccountBook
   );
   const expected = [...books.holds.values()].filter(({ state }) => state === 'open');
   return isSame(found, expected) ? undefined : `the open holds ${show(found)}, not ${show(expected)}`;
+}
+
+function budgetDifferenceOf(budgets: Budgets, { id, table, books }: { id: string; table: AccountTable; books: Books }): string | undefined {
+  const { budget, groups, counts } = budgets;
+  if (budget === null && groups.length === 0 && !books.budgets.has(id)) return undefined;
+  const found = {
+    ...(budget && { budget }),
+    ...(groups.length > 0 && { budgetGroups: groups.map(({ account }) => textOfBytes(table.idOf(account))) }),
+    counts: counts.map(({ period, start, used }) => [period, new Date(start * 86_400_000).toISOString().slice(0, 10), used]),
+  };
+  const modelled = PERIODS.flatMap((period) => {
+    const count = books.budgets.get(id)?.counts[period];
+    return count === undefined ? [] : [[period, count.first, count.used]];
+  });
+  const expected = { ...settingsOf(books.budgets, id), counts: modelled };
+  return isSame(found, expected) ? undefined : `${id} with ${show(found)}, not ${show(expected)}`;
 }
 
 /** Much faster than `isSame`. The type of `matches` ensures that no field is left out. */

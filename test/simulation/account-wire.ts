@@ -23,6 +23,7 @@ import {
   RIGHTS,
   type Tags,
 } from '../support/account-books.ts';
+import type { BudgetSettings } from '../support/budget-model.ts';
 import { refundLinksOf } from '../support/refund-model.ts';
 
 /** Field 4 of `AccountOutcome`, length-delimited. */
@@ -99,11 +100,20 @@ export function wireOperationOf(operation: Operation, wireKeyOf = namedKey): Wir
         min,
         max,
         metadata: metadata === undefined ? '' : byteStringOf(JSON.stringify(metadata)),
+        ...wireBudgetsOf(operation),
       };
     }
     case 'update': {
       const { kind, id, min, max, status, metadata } = operation;
-      return { kind, id: byteStringOf(id), min, max, status, metadata: metadata && byteStringOf(JSON.stringify(metadata)) };
+      return {
+        kind,
+        id: byteStringOf(id),
+        min,
+        max,
+        status,
+        metadata: metadata && byteStringOf(JSON.stringify(metadata)),
+        ...wireBudgetsOf(operation),
+      };
     }
     case 'leg': {
       const { kind, from, to, amount, upTo = false, force, atLeast } = operation;
@@ -155,6 +165,10 @@ export function wireOperationOf(operation: Operation, wireKeyOf = namedKey): Wir
     case 'expire':
       throw new Error('clients do not expire holds');
   }
+}
+
+function wireBudgetsOf({ budget, budgetGroups }: BudgetSettings) {
+  return { budget: budget && { timeZone: 'UTC', ...budget }, budgetGroups: budgetGroups?.map(byteStringOf) };
 }
 
 export function namedKey(name: string): WireKey {

@@ -2,6 +2,7 @@
 import type { Random } from '../../cmd/shared/random.ts';
 import type { Operation } from '../support/account-books.ts';
 import { type AccountRequest, AccountRequests } from '../support/account-requests.ts';
+import { FAST_ZONES } from '../support/fast-zones.ts';
 import { GrantRequests } from '../support/grant-requests.ts';
 import type { AccountChecker } from './account-checker.ts';
 import { encodedTagsOf, namedKey, wireOperationOf } from './account-wire.ts';
@@ -46,7 +47,11 @@ export class AccountWorkload {
   readonly #composed: PreparedTransaction[] = [];
   readonly #grouped: PreparedTransaction[] = [];
 
-  constructor(committed: CommittedLog, random: Random, plan: Pick<Plan, 'hasCards' | 'hasGrants' | 'hasScopedTails' | 'hasRefunds'>) {
+  constructor(
+    committed: CommittedLog,
+    random: Random,
+    plan: Pick<Plan, 'hasCards' | 'hasGrants' | 'hasScopedTails' | 'hasRefunds' | 'hasBudgets'>,
+  ) {
     const { hasCards, hasGrants, hasScopedTails = false } = plan;
     const checker = committed.accounts;
     const now = () => committed.timestamp || EPOCH_MS;
@@ -60,6 +65,7 @@ export class AccountWorkload {
       expiriesMs: EXPIRIES_MS,
       cards,
       hasRefunds: plan.hasRefunds,
+      budgetZones: plan.hasBudgets && [...FAST_ZONES.keys()],
       ...(hasScopedTails && { hasFormat4Fields: true }),
     });
   }

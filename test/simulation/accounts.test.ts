@@ -1,10 +1,11 @@
-// Accounts, card payments, refunds, grants and scoped tails on the real node, under random faults.
+// Accounts, card payments, refunds, budgets, grants and scoped tails on the real node, under random faults.
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { runsOf } from '../support/property-runs.ts';
 import {
   GROUP_RECEIVED,
   MUST_HAPPEN_TO_ACCOUNTS,
+  MUST_HAPPEN_TO_BUDGETS,
   MUST_HAPPEN_TO_CARDS,
   MUST_HAPPEN_TO_GRANTS,
   MUST_HAPPEN_TO_KEY_LEVELS,
@@ -57,6 +58,10 @@ test('in random histories, a scoped tail delivers what the present grant shows, 
 
 test('random histories with refunds and sources agree with the model', async (context) => {
   await checkHistories(context, workers, { needs: ['refunds'], seeds: runsOf(8), events: MUST_HAPPEN_TO_REFUNDS, missingMax: 2 });
+});
+
+test('random histories with budgets agree with the model', async (context) => {
+  await checkHistories(context, workers, { needs: ['budgets'], seeds: runsOf(8), events: MUST_HAPPEN_TO_BUDGETS, missingMax: 3 });
 });
 
 test('random histories with levels and a tiny memory budget forget no key', async (context) => {

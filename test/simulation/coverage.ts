@@ -4,6 +4,7 @@
 import type { Message } from '../../consensus/vocabulary/messages.ts';
 import type { Role } from '../../consensus/vocabulary/types.ts';
 import { REASONS } from '../support/account-books.ts';
+import { BUDGET_CASES } from '../support/budget-operations.ts';
 import { CARD_CASES, CARD_OPERATIONS, UPGRADE_CASES } from '../support/card-cases.ts';
 import { REFUND_CASES } from '../support/refund-operations.ts';
 import { DIRECTIONS, DISTURBANCES, LINK_LOSSES, NODE_FAULTS, REPLACEMENTS, STORAGE_PARTS } from './availability-plan.ts';
@@ -250,7 +251,7 @@ export const GROUP_RECEIVED = 'accounts: a leader receives a group of transfers'
 export const MUST_HAPPEN_TO_ACCOUNTS: readonly string[] = [
   ...['open', 'update', 'leg', 'hold', 'capture', 'release', 'reverse', 'expire', 'closePeriod'].map((kind) => `accounts: ${kind}`),
   ...['forced', 'backdated', 'dated ahead', 'inherited tags', 'decline without its history'].map((what) => `accounts: ${what}`),
-  ...REASONS.filter((reason) => reason !== 'CONDITION_FAILED' && reason !== 'EXCEEDS_ORIGINAL').map(
+  ...REASONS.filter((reason) => !['CONDITION_FAILED', 'EXCEEDS_ORIGINAL', 'BUDGET_EXCEEDED'].includes(reason)).map(
     (reason) => `accounts: declined ${reason}`,
   ),
   ...['get', 'asOf', 'statement', 'holds', 'totals', 'below retention'].map((kind) => `accounts: read ${kind}`),
@@ -295,6 +296,13 @@ export const MUST_HAPPEN_TO_REFUNDS: readonly string[] = [
   'driver: installed',
   'grants: committed',
   'refused: COMPACTED, none',
+  'refused: NOT_FINALIZED, none',
+];
+
+/** Events that must occur at least once in the workloads with budgets. */
+export const MUST_HAPPEN_TO_BUDGETS: readonly string[] = [
+  ...[...BUDGET_CASES, 'across a failover'].map((what) => `budgets: ${what}`),
+  'driver: installed',
   'refused: NOT_FINALIZED, none',
 ];
 
@@ -438,6 +446,7 @@ export const FEATURE_EVENTS: ReadonlyMap<Feature, readonly string[]> = new Map([
   ['accounts', MUST_HAPPEN_TO_ACCOUNTS],
   ['cards', MUST_HAPPEN_TO_CARDS],
   ['refunds', MUST_HAPPEN_TO_REFUNDS],
+  ['budgets', MUST_HAPPEN_TO_BUDGETS],
   ['grants', MUST_HAPPEN_TO_GRANTS],
   ['scoped-tails', MUST_HAPPEN_TO_SCOPED_TAILS],
   ['archive', MUST_HAPPEN_TO_ARCHIVES],

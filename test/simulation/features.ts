@@ -15,6 +15,7 @@ export type Feature =
   | 'transfer-groups'
   | 'cards'
   | 'refunds'
+  | 'budgets'
   | 'grants'
   | 'scoped-tails'
   | 'upgrade'
@@ -44,8 +45,9 @@ export const FEATURE_RULES: Readonly<Record<Feature, FeatureRule>> = {
   accounts: { share: (drawn) => (drawn.has('restore-recovery') ? 1 : 0.3), isIn: (plan) => plan.hasAccounts },
   'transfer-groups': { share: 0.3, needs: 'accounts', isIn: (plan) => plan.hasTransferGroups },
   cards: { share: 0.75, needs: 'accounts', isIn: (plan) => plan.hasCards },
-  // The generators of refunds and grants extend that of card payments.
+  // The generators of refunds, budgets and grants extend that of card payments.
   refunds: { share: 0.35, needs: 'cards', excludes: ['earlier-format'], isIn: (plan) => plan.hasRefunds },
+  budgets: { share: 0.2, needs: 'cards', excludes: ['earlier-format'], isIn: (plan) => plan.hasBudgets },
   // The client port, which is not simulated, refuses the scoped reads of a paused cluster.
   grants: { share: 0.45, needs: 'cards', excludes: ['restore-recovery'], isIn: (plan) => plan.hasGrants },
   'scoped-tails': { share: 0.65, needs: 'grants', isIn: (plan) => plan.hasScopedTails },

@@ -32,6 +32,7 @@ const ADJUSTMENTS: Readonly<Record<Feature, (plan: Plan, random: Random) => Plan
   // The clients are fast, so that their requests race with each other and with expiries.
   cards: (plan, random) => ({ ...plan, hasCards: true, thinkMs: random.between(20, 50) }),
   refunds: (plan) => ({ ...plan, hasRefunds: true }),
+  budgets: (plan) => ({ ...plan, hasBudgets: true }),
   grants: withGrants,
   'scoped-tails': (plan) => ({ ...plan, hasScopedTails: true }),
   archive: withArchive,
@@ -263,7 +264,8 @@ function withUpgrade(plan: Plan, random: Random): Plan {
   return upgraded.format === 2 ? { ...upgraded, faults: milderFaults(plan, random) } : upgraded;
 }
 
-function formatNeededBy({ hasRefunds, keyLimits, hasScopedTails }: Plan): Format {
+function formatNeededBy({ hasBudgets, hasRefunds, keyLimits, hasScopedTails }: Plan): Format {
+  if (hasBudgets) return 6;
   if (hasRefunds || keyLimits) return 5;
   return hasScopedTails ? 4 : 3;
 }

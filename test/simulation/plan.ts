@@ -102,6 +102,8 @@ export interface Plan {
   readonly hasScopedTails?: true;
   /** The account workload includes partial refunds, reinstatements and sources, which need cluster format 5. */
   readonly hasRefunds?: true;
+  /** It includes budgets, which need cluster format 6. */
+  readonly hasBudgets?: true;
   /** The initial cluster format. */
   readonly format: Format;
   /** When the cluster changes to the next format, if it does. */

@@ -211,7 +211,7 @@ function expectedOf(scope: Scope, logged: readonly (CommittedTransaction | undef
     return {
       offset,
       fields: wireFieldsOf(Buffer.from(transaction.bytes, 'latin1'))[0]?.filter(isShown),
-      outcome: 'declined' in outcome ? outcome : { legs, balances, holds, created },
+      outcome: 'declined' in outcome ? { declined: scope.visibleDecline(outcome.declined, version) } : { legs, balances, holds, created },
       caller: isFull ? version.scope : undefined,
       ...{ effectiveAt, tags, changed, forcedLegs, attempt, reverses },
       ...refundLinksOf(visible),

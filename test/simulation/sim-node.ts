@@ -15,6 +15,7 @@ import { restoreBackup } from '../../log/backup/restoring.ts';
 import { type DataDirectoryOptions, openDataDirectory } from '../../log/data-directory.ts';
 import { resumeKeyIdOf } from '../../rpc/protocol/envelope.ts';
 import type { DirectoryImage, LossKind } from '../support/disk-image.ts';
+import { FAST_ZONES } from '../support/fast-zones.ts';
 import { simProber } from './address-prober.ts';
 import { watchApplied } from './applied-watch.ts';
 import { Belonging } from './belonging.ts';
@@ -401,6 +402,7 @@ export class SimNode {
       space,
       storage: { ...plan.storage, retention: this.retention, scrubRoundMs: 0 },
       timers: new SimTimers(process, clock),
+      zones: (name) => FAST_ZONES.get(name),
       transport: { send: (to, message) => this.#send(process, to, message) },
       isConnected: (node) => this.#options.other(node)?.isUp === true,
       ...(lanes && { laneProgress: (node: NodeId) => lanes.progress(id, node) }),

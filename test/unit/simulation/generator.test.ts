@@ -33,7 +33,7 @@ test('every pair of features occurs, except the incompatible ones', () => {
   assert.deepEqual(Object.fromEntries(absent), {
     'new-cluster': ['leveldb', 'earlier-format', 'upgrade'],
     leveldb: ['key-transfers'],
-    'earlier-format': ['blocked-addresses', 'key-transfers', 'refunds', 'upgrade'],
+    'earlier-format': ['blocked-addresses', 'key-transfers', 'refunds', 'budgets', 'upgrade'],
     'permanent-faults': ['restore-recovery', 'archive-outages', 'archive-damage', 'mixed-retention'],
     'blocked-addresses': ['restore-recovery', 'archive-outages', 'archive-damage', 'mixed-retention'],
     'restore-recovery': ['grants', 'scoped-tails', 'upgrade', 'archive', 'archive-outages', 'archive-damage', 'packs', 'mixed-retention'],
@@ -41,6 +41,7 @@ test('every pair of features occurs, except the incompatible ones', () => {
     'transfer-groups': ['archive-damage'],
     cards: ['archive-damage'],
     refunds: ['archive-damage'],
+    budgets: ['archive-damage'],
     grants: ['archive-damage'],
     'scoped-tails': ['archive-damage'],
     'key-transfers': ['mixed-retention'],
