@@ -58,7 +58,7 @@ export const ANOMALIES = {
   'balance-mismatch': ['conservation', 'a transaction recorded a wrong balance'],
   'account-mismatch': ['conservation', "a node's accounts do not match its log"],
   'unbalanced-asset': ['conservation', 'money was created or destroyed'],
-  'limit-exceeded': ['limits', 'an account exceeded its limit'],
+  'limit-exceeded': ['limits', 'an account exceeded its limit or budget'],
   'double-capture': ['limits', 'a hold was captured after it had ended'],
   'over-capture': ['limits', 'more money was captured than was held'],
   'hold-mismatch': ['limits', 'a hold changed in a way that its history does not allow'],

@@ -5,6 +5,7 @@ import { parseJson } from '../record/read-run.ts';
 const amount = z.string().regex(/^\d+$/);
 const leg = z.object({ from: z.string(), to: z.string(), amount });
 const signedAmount = /^-?\d+$/;
+const budget = z.object({ day: amount.optional(), week: amount.optional(), month: amount.optional(), timeZone: z.string() });
 const links = z.array(z.object({ offset: z.int() })).optional();
 
 const transactionSchema = z.compile(
@@ -35,7 +36,16 @@ const transactionSchema = z.compile(
     reinstates: links,
     refundedLegs: z.array(z.object({ leg: z.int(), offset: z.int(), originalLeg: z.int() })).optional(),
     changed: z
-      .array(z.object({ id: z.string(), asset: z.string(), min: z.string().regex(signedAmount).nullable(), status: z.string() }))
+      .array(
+        z.object({
+          id: z.string(),
+          asset: z.string(),
+          min: z.string().regex(signedAmount).nullable(),
+          status: z.string(),
+          budget: budget.optional(),
+          budgetGroups: z.array(z.string()).optional(),
+        }),
+      )
       .optional(),
     created: z.array(z.string()).optional(),
     declined: z.object({ reason: z.string(), leg: z.int(), account: z.string().optional() }).optional(),

@@ -2,6 +2,7 @@
 import type { Call } from '../record/calls.ts';
 import type { Replica } from '../record/run-record.ts';
 import { Accounts } from './accounts.ts';
+import { Budgets } from './budgets.ts';
 import { checkDecline } from './declines.ts';
 import { addTo, type Evidence, type History } from './evidence.ts';
 import type { Findings } from './findings.ts';
@@ -25,6 +26,8 @@ export function checkPartitions(evidence: Evidence, history: History, findings: 
   const intents: Intents = new Map();
   const uniqueTags = new UniqueTags(evidence.run.uniqueTags ?? [], findings);
   const scopedCallers = new Set(evidence.run.application?.grants?.map(({ name }) => name));
+  // A replay counts payments at their first time, and the pause enforces no budget.
+  const checksBudgets = !evidence.events.some(({ kind }) => kind === 'site-loss');
   let unresolved = 0;
   for (const [partition, calls] of byPartition) {
     const replicas = evidence.replicas.filter((replica) => replica.partition === partition);
@@ -38,11 +41,13 @@ export function checkPartitions(evidence: Evidence, history: History, findings: 
     const refunds = new Refunds(scope, accounts);
     const keys = new Keys(scope, order, refunds);
     const sources = new Sources(scope, accounts);
+    const budgets = checksBudgets ? new Budgets(scope, accounts) : undefined;
     const lists = new Lists(scope, keys);
     replay(reference, evidence, scope, (key, transaction, line) => {
       const request = keys.replay(key, transaction, line);
       if (request !== undefined) checkDecline(request, transaction, { scope, accounts, refunds, sources });
       sources.check(transaction, request);
+      budgets?.replay(transaction, request);
       accounts.replay(transaction, request);
       refunds.replay(key, transaction, request);
       lists.replay(transaction, request);

@@ -14,7 +14,10 @@ export class Sources {
     this.#accounts = accounts;
   }
 
-  /** The legs that each requested leg would post now, even if they fall short. `undefined` if a source is unknown. */
+  /**
+   * The legs that each requested leg would post now, even if they fall short. `undefined` if a source is unknown or has
+   * budgets.
+   */
   split(requested: readonly RequestedLeg[]): Leg[][] | undefined {
     const posted: Leg[][] = [];
     for (const leg of requested) {
@@ -30,7 +33,7 @@ export class Sources {
     let needed = BigInt(amount);
     for (const { account: from, atMost, keep } of sources) {
       const [account, settings] = [this.#accounts.account(from), this.#accounts.settings(from)];
-      if (account === undefined || settings === undefined) return undefined;
+      if (account === undefined || settings === undefined || settings.budget || settings.budgetGroups) return undefined;
       const available = exposureOf(account).available + netChange(earlier, from);
       const bounds = [settings.min, keep].flatMap((floor) => (typeof floor === 'string' ? available - BigInt(floor) : []));
       const part = [...bounds, BigInt(atMost ?? needed)].reduce((least, bound) => (bound < least ? bound : least), needed);

@@ -1,11 +1,12 @@
 // The calls of the `bank` workload, and their implementation with the SDK. bank-http.ts implements them with HTTP.
-import type { Accounts, AccountTransferInput, CallOptions, SubmitReceipt } from '@ledgerline/client';
+import type { AccountOpen, Accounts, AccountTransferInput, CallOptions, SubmitReceipt } from '@ledgerline/client';
 import type { Call } from '../record/calls.ts';
 import { type Client, type Recorder, receiptFields, type TransferCall, type TransferRequest, type WriteRequest } from './recorder.ts';
 import { sdkTransport, type Transport } from './workload.ts';
 
 export type AccountRequest = Extract<WriteRequest, { op: 'transfer' | 'hold' | 'adjust' | 'capture' | 'release' | 'reverse' }>;
-export type AccountOpenings = Extract<Call, { op: 'open' }>['accounts'];
+/** The checker reads the budgets from the log. */
+export type AccountOpenings = (Extract<Call, { op: 'open' }>['accounts'][number] & Pick<AccountOpen, 'budget' | 'budgetGroups'>)[];
 
 export interface AccountWrite {
   readonly request: AccountRequest;

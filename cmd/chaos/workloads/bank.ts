@@ -2,6 +2,7 @@
 // keep no balances, so the cluster alone enforces the limits.
 import type { Random } from '../../shared/random.ts';
 import { type AccountOpenings, type AccountRequest, type AccountWrite, type BankApi, sdkBankApi } from './bank-api.ts';
+import { BankBudgets } from './bank-budgets.ts';
 import { HttpBankApi } from './bank-http.ts';
 import { BankRefunds } from './bank-refunds.ts';
 import { followEvents } from './event-stream.ts';
@@ -43,7 +44,8 @@ type Leg = { readonly from: string; readonly to: string; readonly amount: string
 export async function startBank(context: WorkloadContext): Promise<Workload> {
   const gateway = context.gateway && new GatewayClient(context.gateway);
   const http = gateway && new HttpBankApi(gateway, context);
-  const bank = new Bank(context, http ?? sdkBankApi(context.recorder));
+  const format = await context.reader.ledger.clusterFormat({ deadlineMs: SETUP_MS });
+  const bank = new Bank(context, http ?? sdkBankApi(context.recorder), format);
   await bank.open();
   const inFlightMax = IN_FLIGHT_MAX[gateway === undefined ? 'sdk' : 'http'];
   return {
@@ -64,7 +66,7 @@ class Bank {
   readonly #context: WorkloadContext;
   readonly #api: BankApi;
   readonly #writer: Writer<AccountWrite>;
-  /** The source of the opening balances, and the only account without a lower limit. */
+  /** The source of the opening balances. It has no limits. */
   readonly #source: string;
   readonly #fees: string;
   readonly #customers: readonly string[];
@@ -73,21 +75,18 @@ class Bank {
   readonly #reversible: string[] = [];
   readonly #aged: string[] = [];
   readonly #refunds: BankRefunds;
+  readonly #budgets: BankBudgets | undefined;
 
-  constructor(context: WorkloadContext, api: BankApi) {
+  constructor(context: WorkloadContext, api: BankApi, clusterFormat: number) {
     this.#context = context;
     this.#api = api;
     this.#writer = new Writer(context, api);
     this.#source = `${context.prefix}source`;
     this.#fees = `${context.prefix}fees`;
     this.#customers = Array.from({ length: context.accounts }, (_, at) => `${context.prefix}account-${at + 1}`);
-    this.#refunds = new BankRefunds({
-      customers: this.#customers,
-      fees: this.#fees,
-      openingCents: OPENING_CENTS,
-      newKey: () => this.#writer.newKey(),
-      perform: (request, random) => this.#perform(request, random),
-    });
+    const calls = { newKey: () => this.#writer.newKey(), perform: this.#perform.bind(this) };
+    this.#refunds = new BankRefunds({ ...calls, customers: this.#customers, fees: this.#fees, openingCents: OPENING_CENTS });
+    if (clusterFormat >= 6) this.#budgets = new BankBudgets({ ...calls, prefix: context.prefix, asset: BANK_ASSET, payee: this.#source });
   }
 
   async open(): Promise<void> {
@@ -101,6 +100,7 @@ class Bank {
       { id: this.#source, asset: BANK_ASSET, min: null },
       { id: this.#fees, asset: BANK_ASSET },
     ]);
+    if (this.#budgets !== undefined) await open(this.#budgets.openings());
     for (let first = 0; first < this.#customers.length; first += SETUP_BATCH) {
       const batch = this.#customers.slice(first, first + SETUP_BATCH);
       await open(batch.map((id, at) => ({ id, asset: BANK_ASSET, ...LIMITS[at % LIMITS.length] })));
@@ -126,6 +126,7 @@ class Bank {
     if (percent < 55) return this.#transferBatch(random);
     if (percent < 60) return this.#adjustHold(random);
     if (percent < 78) return this.#refunds.write(random);
+    if (percent < 83 && this.#budgets !== undefined) return this.#budgets.write(random);
     return this.#transfer([payment, fee], random);
   }
 
