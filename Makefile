@@ -30,7 +30,7 @@ LONG_FORMS := sim model planted-bugs exhaustive crash-states bit-sweep power-cut
   sim-daily shrink model exhaustive crash-states bit-sweep kill-test kill-points-test chaos-run power-cuts view-test \
   soak replacement-test upgrade-test bad-clients-test console-test archive-test package-test kubernetes-test \
   planted-bugs chaos-planted-bugs chaos-service bench bench-peers bench-transfers bench-archive bench-growth \
-  bench-clients bench-log bench-storage bench-webhook \
+  bench-clients bench-log bench-storage bench-webhook bench-budgets \
   bench-publish bench-mirror bench-aged bench-refunds bench-reconcile bench-overload release compose-test systemd-test upgrade-keys-test
 
 ### First steps
@@ -333,6 +333,10 @@ bench-publish: build
 ## PAYMENTS=20000 sizes each measurement. SHORT=1 is a smoke test
 bench-refunds: build
 	@$(NODE) build/test/bench/refunds.js $(if $(SHORT),--short) $(if $(ONLY),--only $(ONLY)) $(if $(PAYMENTS),--payments $(PAYMENTS))
+
+## Payments with budgets, against plain ones and meter accounts. SHORT=1 is a smoke test
+bench-budgets: build
+	@$(NODE) build/test/bench/budgets.js $(if $(SHORT),--short)
 
 ## The time and memory of reconcile and its --apply, also with a tenth: TRANSACTIONS=1000000
 bench-reconcile: build

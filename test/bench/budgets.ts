@@ -1,0 +1,80 @@
+// `make bench-budgets`: payments without a budget, with a budget and a group, and with the same limits kept in
+// accounts, in alternating rounds. A wrong count makes it exit with 1. A missed goal does not.
+import assert from 'node:assert/strict';
+import { parseArgs } from 'node:util';
+import type { Ledgerline } from '@ledgerline/client';
+import { Cleanups, startCluster } from '../support/processes.ts';
+import { zoneAtNoon } from '../support/zone-at-noon.ts';
+import { markdownTable } from './markdown-table.ts';
+import { closedLoop, connect, median, whole } from './measure.ts';
+import { machineText, untilIdle } from './server-usage.ts';
+
+const { values } = parseArgs({ options: { short: { type: 'boolean', default: false } } });
+const ROUNDS = values.short ? 1 : 5;
+const SECONDS = values.short ? 2 : 10;
+const SETTLE_MS_MAX = values.short ? 100 : 30_000;
+const OUTSTANDING = 1_024;
+/** Each caller has a payer of its own, and all share one group. */
+const PAYERS = Array.from({ length: OUTSTANDING }, (_, at) => at);
+const LIMIT = 10n ** 12n;
+const PAYMENT = { to: 'shop', amount: 1n };
+
+type Pay = (ledger: Ledgerline, key: string, payer: number) => Promise<unknown>;
+
+/** How an application limits spending without budgets: it reads its meters for a new period, and then debits them. */
+const payWithMeters: Pay = async (ledger, key, payer) => {
+  const meters = [`meter:${payer}`, 'meter:group'];
+  await ledger.accounts().get(meters);
+  const payment = ledger.begin({ type: 'metered', key }).transfer({ from: `plain:${payer}`, ...PAYMENT });
+  for (const account of meters)
+    payment.transfer({ from: account, to: 'meters', amount: PAYMENT.amount }).require({ account, balance: { gte: -LIMIT, lte: 0n } });
+  return payment.commit();
+};
+
+function payFrom(kind: string): Pay {
+  return (ledger, key, payer) => ledger.accounts().transfer({ key, from: `${kind}:${payer}`, ...PAYMENT });
+}
+
+async function openAccounts(ledger: Ledgerline): Promise<void> {
+  const [accounts, common, budget] = [ledger.accounts(), { asset: 'EUR/2', min: null }, { day: LIMIT, timeZone: zoneAtNoon() }];
+  await accounts.open([{ id: 'group', ...common, budget }, ...['shop', 'meters', 'meter:group'].map((id) => ({ id, ...common }))]);
+  for (const kind of ['plain', 'meter']) await accounts.open(PAYERS.map((payer) => ({ id: `${kind}:${payer}`, ...common })));
+  await accounts.open(PAYERS.map((payer) => ({ id: `card:${payer}`, ...common, budget, budgetGroups: ['group'] })));
+}
+
+const rowOf = (name: string, pay: Pay) => ({ name, pay, rates: [] as number[], payments: 0 });
+const budgeted = rowOf('a budget and a group', payFrom('card'));
+const metered = rowOf('two meter accounts with conditions', payWithMeters);
+const rows = [rowOf('no limit', payFrom('plain')), budgeted, metered];
+const cleanups = new Cleanups();
+try {
+  const cluster = await startCluster(cleanups, { nodes: 3 });
+  await using ledger = await connect(cluster.url);
+  await openAccounts(ledger);
+  let keys = 0;
+  // Round 0 is the warm-up.
+  for (let round = 0; round <= ROUNDS; round++) {
+    for (const row of round % 2 === 0 ? rows : rows.toReversed()) {
+      const call = (payer: number) => row.pay(ledger, `pay-${keys++}`, payer).then(() => true);
+      const { acknowledged, seconds } = await closedLoop({ outstanding: OUTSTANDING, seconds: SECONDS, call });
+      row.payments += acknowledged;
+      if (round > 0) row.rates.push(acknowledged / seconds);
+      await untilIdle(
+        cluster.nodes().map(({ pid }) => pid),
+        SETTLE_MS_MAX,
+      );
+    }
+  }
+  assert.equal((await ledger.accounts().get('group'))?.budgetUsed?.day, BigInt(budgeted.payments));
+} finally {
+  await cleanups.run();
+}
+const table = rows.map(({ name, rates }) => [
+  name,
+  whole(median(rates)),
+  `${whole(Math.min(...rates))} to ${whole(Math.max(...rates))}`,
+  `${(median(rates) / median(metered.rates)).toFixed(1)}x`,
+]);
+console.log(
+  `${machineText()}\n\n${markdownTable([[`three nodes, ${whole(OUTSTANDING)} in flight`, 'payments/s', 'range', 'relative'], ...table])}`,
+);
