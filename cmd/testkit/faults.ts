@@ -66,7 +66,7 @@ export class Faults {
   #partition(service: PartitionService): PartitionService {
     return withMethods(service, {
       openSubmitStream: () => this.#submits(service.openSubmitStream()),
-      lookup: (key) => this.#delayed(() => service.lookup(key)),
+      lookup: (key, scope) => this.#delayed(() => service.lookup(key, scope)),
       committedOffset: () => this.#delayed(() => service.committedOffset()),
       readApplied: (options) => this.#delayed(() => service.readApplied(options)),
       readState: (query, at, timeoutMs) => this.#delayed(() => service.readState(query, at, timeoutMs)),

@@ -14,6 +14,7 @@ import {
   writeMovements,
 } from '#model/outcome.js';
 import type { TransferOutcome, TransferRow } from '#model/transfer-row.js';
+import type { Decline } from '../vocabulary/accounts.ts';
 import type { Label } from '../vocabulary/posted.ts';
 import type { Grant } from './grant.ts';
 import { EXPIRY_TYPE } from './outcome.ts';
@@ -98,6 +99,16 @@ function allowedFields(grant: Grant, outcome: Outcome, showsKey: boolean): Outco
 function visibleDecline(grant: Grant, { decline, attempted }: Outcome): Outcome['decline'] {
   const isHidden = decline?.reason === 'BUDGET_EXCEEDED' && !grant.allows('read', decline.account);
   return isHidden ? { ...decline, account: attempted?.from ?? '' } : decline;
+}
+
+/**
+ * The same for a decline from the key index, which lacks the payer. An account that the caller may debit stays, because
+ * it may be that payer.
+ */
+export function visibleIndexedDecline(grant: Grant | undefined, decline: Decline): Decline {
+  const { reason, account } = decline;
+  const isShown = reason !== 'BUDGET_EXCEEDED' || grant?.allows('read', account) || grant?.allows('debit', account);
+  return isShown ? decline : { ...decline, account: '' };
 }
 
 function readableTags(grant: Grant, tags: EncodedTags): EncodedTags {

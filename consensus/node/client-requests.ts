@@ -1,6 +1,7 @@
 // Implements `PartitionService` for one partition. It delegates to the replica while the partition is participating,
 // and refuses requests otherwise. Its only state is the applied listeners and the queued snapshot verification.
 
+import { visibleIndexedDecline } from '../accounts/visible-outcome.ts';
 import type { AccountAnswer, AccountQuery, AccountScan, AccountScanQuery } from '../ports/account-reads.ts';
 import type { ScopedLog, ScopedLogOptions } from '../ports/scoped-log.ts';
 import type {
@@ -155,23 +156,32 @@ export class ClientRequests implements PartitionService {
     };
   }
 
-  async lookup(key: Key): Promise<LookupResult> {
+  async lookup(key: Key, scope?: string): Promise<LookupResult> {
     const serving = this.#serving();
     const result = 'code' in serving ? serving : await serving.logReads.lookup(key);
-    return result.kind === 'committed' && result.isVoid ? this.#withDecline(result, 'none') : result;
+    return result.kind === 'committed' && result.isVoid ? this.#withDecline(result, 'none', scope) : result;
   }
 
   async resolve(submission: Submission, writer?: WriterOptions): Promise<ResolveResult> {
     const result = await this.#submitVoid(submission, writer);
     // This call may have written the void.
-    return result.kind === 'void' ? this.#withDecline(result, 'unknown') : result;
+    return result.kind === 'void' ? this.#withDecline(result, 'unknown', writer?.scope ?? submission.scope) : result;
   }
 
   /** Adds the decline, if the void at this offset records one. Refuses with `outcome` if that cannot be read now. */
-  async #withDecline<Void extends { readonly offset: number }>(result: Void, outcome: Refusal['outcome']): Promise<Void | Refusal> {
-    const decline = await (this.#partition.replica?.history.declineAt(result.offset) ?? UNAVAILABLE);
+  async #withDecline<Void extends { readonly offset: number }>(
+    result: Void,
+    outcome: Refusal['outcome'],
+    scope: string | undefined,
+  ): Promise<Void | Refusal> {
+    const { replica } = this.#partition;
+    const decline = await (replica?.history.declineAt(result.offset) ?? UNAVAILABLE);
     if (decline === UNAVAILABLE) return { kind: 'refused', code: 'OVERLOADED', outcome };
-    return decline === undefined ? result : { ...result, decline };
+    if (decline === undefined) return result;
+    return {
+      ...result,
+      decline: scope === undefined ? decline : visibleIndexedDecline(replica?.ledger.accounts.grants.get(scope), decline),
+    };
   }
 
   #submitVoid(submission: Submission, writer: WriterOptions | undefined): Promise<ResolveResult> {

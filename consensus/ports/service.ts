@@ -45,6 +45,8 @@ export type CommittedReply = (position: number, first: Committed, count: number,
 export interface WriterOptions {
   /** The caller may write while the partition is paused after a restore. */
   readonly isReconciling?: boolean;
+  /** The name of a scoped caller, whose grant decides what `resolve` shows of a decline. */
+  readonly scope?: string | undefined;
 }
 
 /** One client stream. Its transactions are admitted in order. Each gets exactly one reply, in any order. */
@@ -287,7 +289,7 @@ export interface PartitionService {
   status(): PartitionStatus;
   openSubmitStream(writer?: WriterOptions): SubmitStream;
   /** Looks up a key among the transactions that this node has applied. After `not-yet`, the key may still commit. */
-  lookup(key: Key): Promise<LookupResult>;
+  lookup(key: Key, scope?: string): Promise<LookupResult>;
   /** Resolves an in-doubt transaction. `submission` is the void for its key (`isVoid`, no locks). */
   resolve(submission: Submission, writer?: WriterOptions): Promise<ResolveResult>;
   /** The committed offset, confirmed by ReadIndex. It covers everything acknowledged before the call. Leader only. */

@@ -23,7 +23,7 @@ export async function lookUp(node: NodeService, request: Buffer, { schedulerOf }
   const service = partitionOf(node, partition);
   const found =
     pausedKeyRefusal(node, service, rights) ??
-    (await schedulerOf(partition, 'lookup')(LOOKUP_BYTES, () => service.lookup(envelopeKey(key))));
+    (await schedulerOf(partition, 'lookup')(LOOKUP_BYTES, () => service.lookup(envelopeKey(key), rights.scope)));
   const access = rights.scope === undefined || found.kind === 'refused' ? undefined : await checkKey(service, key, { scope: rights.scope });
   const answer = access?.kind === 'refused' ? access : found;
   return client.encodeLookupResponse({ hello: serverHello, answer: rights.audited(answer) });

@@ -204,7 +204,7 @@ export class Oracle {
       this.#report('answer', `${node} declines a request at ${offset}, but the log has no such decline there`);
       return;
     }
-    this.#checkDecline(node, committed, refusal.decline);
+    this.#checkDecline(node, committed, refusal.decline, transaction.submission.scope);
     if (duplicate) {
       this.#coverage.hit('accounts: repeat of a decline');
       return;
@@ -216,8 +216,11 @@ export class Oracle {
   }
 
   /** Every response about a declined key must carry that decline, and no other response may carry one. */
-  #checkDecline(node: NodeId, { offset, outcome }: CommittedTransaction, decline: Decline | undefined): void {
-    const answered = decline === undefined ? undefined : publicDecline(decline);
+  #checkDecline(node: NodeId, { offset, outcome }: CommittedTransaction, decline: Decline | undefined, scope?: string): void {
+    const shown = decline === undefined ? undefined : publicDecline(decline);
+    // A grant may hide the owner of a budget.
+    const isHidden = scope !== undefined && shown?.reason === 'BUDGET_EXCEEDED' && shown.account === undefined;
+    const answered = isHidden ? { ...shown, account: outcome?.decline?.account } : shown;
     const [found, logged] = [
       [answered, decline?.operation],
       [outcome?.decline, outcome?.version.failedOperation],
@@ -280,7 +283,8 @@ export class Oracle {
     if (committed !== undefined && committed.isVoid !== (result.kind === 'void')) {
       this.#report('answer', `${node} resolves a key at ${result.offset} as ${result.kind}`);
     }
-    if (committed !== undefined && result.kind === 'void') this.#checkDecline(node, committed, result.decline);
+    if (committed !== undefined && result.kind === 'void')
+      this.#checkDecline(node, committed, result.decline, transaction.submission.scope);
   }
 
   /** The key's transaction, if a node with this status has applied it. Called when the lookup arrives. */
@@ -450,7 +454,7 @@ export class Oracle {
         else if ((holder.isVoid && !isDecline) !== (refusal.code === 'VOID'))
           fail('the code does not match the transaction at that offset');
         else if (refusal.code === 'KEY_REUSED' && holder.content === textOf(submission.content)) fail('the request is a plain retry');
-        else this.#checkDecline(node, holder, refusal.decline);
+        else this.#checkDecline(node, holder, refusal.decline, submission.scope);
         return;
       }
       case 'FORBIDDEN':

@@ -63,7 +63,8 @@ const REASONS: Readonly<Record<AccountDeclineReason, Explain>> = {
     'fund the account, release its holds, lower its `min`, or use a smaller amount. With `sources`, this is the last one, and `atMost` and `keep` count too',
   ],
   BUDGET_EXCEEDED: (account) => [
-    `the amount exceeds what is left of a budget of account ${account}`,
+    // The grant of the caller may hide the account.
+    `the amount exceeds what is left of a budget${account === '""' ? '' : ` of account ${account}`}`,
     'wait for the next period, raise the `budget`, or use a smaller amount. `get` shows `budgetUsed`',
   ],
   LIMIT_EXCEEDED: (account) => [`account ${account} would exceed its \`max\``, 'raise the `max` of the account, or use a smaller amount'],

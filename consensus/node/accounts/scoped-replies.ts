@@ -4,7 +4,7 @@
 import { storedOutcome } from '#model/outcome-reader.js';
 import { checkKey, checkOutcome, forbidden, noGrant } from '../../accounts/grant-checks.ts';
 import { checkRequest } from '../../accounts/request-checks.ts';
-import { isOwnTransaction, visibleOwnOutcome } from '../../accounts/visible-outcome.ts';
+import { isOwnTransaction, visibleIndexedDecline, visibleOwnOutcome } from '../../accounts/visible-outcome.ts';
 import type { Ledger } from '../../ledger/ledger.ts';
 import type { SubmitReply } from '../../ports/service.ts';
 import type { Refusal, RefusalCode, Submission, SubmitResult } from '../../vocabulary/types.ts';
@@ -67,6 +67,8 @@ export class ScopedReplies {
       (outcome &&
         (isOwnTransaction(grant, { key }, outcome) ? checkOutcome(grant, outcome, submission.accounts?.operations) : checkKey(grant, key)));
     if (violation !== undefined) return forbidden(scope, violation);
+    if (result.kind === 'refused' && result.decline !== undefined)
+      return { ...result, decline: visibleIndexedDecline(grant, result.decline) };
     return result.kind === 'committed' && outcome !== undefined ? { ...result, accountOutcome: visibleOwnOutcome(grant, outcome) } : result;
   }
 }

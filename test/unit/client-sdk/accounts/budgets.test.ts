@@ -1,7 +1,8 @@
 // The examples of docs/budgets.md through the SDK and the in-memory ledger, and the arguments that it refuses.
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import type { AccountOpen } from '@ledgerline/client';
+import { inspect } from 'node:util';
+import { type AccountOpen, Ledgerline } from '@ledgerline/client';
 import { collect } from '../../../support/account-journal.ts';
 import { submitPlain } from '../../../support/plain-grpc.ts';
 import { bankOf, declineOf } from './bank.ts';
@@ -143,6 +144,36 @@ test('a new amount or zone keeps the count, and a new kind of period starts at z
   assert.deepEqual(await used('card'), [{ day: 100n }], 'Tuesday is not spent twice');
   for (const budget of [null, { day: 150n }]) await accounts.update({ key: key(), id: 'card', budget });
   assert.deepEqual(await used('card'), [{ day: 0n }]);
+});
+
+test('a zone that is already in the next month carries the count into it', async (t) => {
+  const card = { id: 'card', asset, min: null, budget: { month: 900n, timeZone: 'America/New_York' } };
+  const { accounts, pay, used, key, passHours } = await budgetsOf(t, [card], Date.parse('2030-01-31T20:00-05:00'));
+  await pay(900n);
+  await accounts.update({ key: key(), id: 'card', budget: { month: 1_000n } });
+  await passHours(27 * 24);
+  assert.deepEqual(await used('card'), [{ month: 900n }]);
+  await passHours(24);
+  assert.deepEqual(await used('card'), [{ month: 0n }]);
+});
+
+test('no response about a declined key names a group that the caller may not read', async (t) => {
+  const { accounts, memory, key } = await budgetsOf(t, [{ ...FAMILY, budget: { month: 5n } }, CARD]);
+  const grant = (read: string[]) => accounts.grant({ key: key(), name: 'app', keyPrefix: 'app:', debit: ['card'], credit: ['shop'], read });
+  await grant(['family']);
+  await using app = await Ledgerline.connect(memory.url, { onBehalfOf: { name: 'app', role: 'scoped' } });
+  const pay = (key: string, amount = 6n) => app.accounts().transfer({ key, from: 'card', to: 'shop', amount });
+  /** Whether the result of a payment, of a reused key, of `lookup` and of `resolve` names the account. */
+  const naming = async (id: string, key: string) => {
+    const results = [await pay(key).catch((error) => error), await pay(key, 7n).catch((error) => error)];
+    results.push(await app.lookup(key), await app.resolve(key));
+    return results.map((result) => inspect(result, { depth: 5 }).includes(`'${id}'`));
+  };
+  assert.deepEqual(await naming('family', 'app:first'), [true, true, true, true]);
+  await grant([]);
+  assert.deepEqual(await naming('family', 'app:first'), [false, false, false, false]);
+  await assert.rejects(pay('app:first'), { reason: 'BUDGET_EXCEEDED', message: /of a budget \(/ });
+  assert.deepEqual(await naming('card', 'app:second'), [true, true, true, true]);
 });
 
 test('a repeated `open` may name the current or the original value of each setting', async (t) => {
