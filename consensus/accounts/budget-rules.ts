@@ -128,14 +128,13 @@ function changedBudgets({ budget, budgetGroups }: OperationOf<'open' | 'update'>
   return { ...budgets, groups };
 }
 
-/** A count that stays is advanced in the old zone, and then lasts at least until the new zone's period ends. */
+/** A count that stays is advanced in the old zone, and then in the new one, so the transaction cannot reset it again. */
 function countsFor(budget: Budget, { budgets, offset }: Before, context: RuleContext): Count[] {
   return periodsOf(budget).map((period) => {
     const start = context.calendar.startOf(period, budget.timeZone);
     const earlier = budgets.counts.find((count) => count.period === period);
-    if (earlier === undefined) return { period, start, since: offset, used: 0n };
-    const kept = advanced(earlier, budgets.budget as Budget, context);
-    return { ...kept, start: Math.max(kept.start, start) };
+    const kept = earlier && advanced(earlier, budgets.budget as Budget, context);
+    return kept === undefined || start > kept.start ? { period, start, since: offset, used: 0n } : kept;
   });
 }
 

@@ -174,8 +174,8 @@ export class BudgetDraft {
     const counts = PERIODS.flatMap((period) => {
       if (budget?.[period] === undefined) return [];
       const first = firstDateOf(period, budget.timeZone, this.#transaction);
-      const count = kept.get(period) ?? { first, used: 0n, holds: [], ignores };
-      return [[period, first > count.first ? { ...count, first } : count]];
+      const count = kept.get(period);
+      return [[period, count === undefined || first > count.first ? { first, used: 0n, holds: [], ignores } : count]];
     });
     this.#set(id, { budget, counts: Object.fromEntries(counts) });
   }

@@ -136,9 +136,11 @@ test('a date has 23 or 25 hours when the clocks change, and a value date has no 
 test('a new amount or zone keeps the count, and a new kind of period starts at zero', async (t) => {
   const { accounts, pay, used, key, passHours } = await budgetsOf(t);
   await pay(100n);
-  // It is already Tuesday at UTC+14, and still Monday in Honolulu until 10:00 UTC on Tuesday.
-  await accounts.update({ key: key(), id: 'card', budget: { day: 150n, month: 500n, timeZone: 'Pacific/Kiritimati' } });
+  await accounts.update({ key: key(), id: 'card', budget: { day: 150n, month: 500n, timeZone: 'Asia/Tokyo' } });
   assert.deepEqual(await used('card'), [{ day: 100n, month: 0n }]);
+  // It is already Tuesday at UTC+14, and still Monday in Honolulu until 10:00 UTC on Tuesday.
+  await accounts.update({ key: key(), id: 'card', budget: { day: 150n, timeZone: 'Pacific/Kiritimati' } });
+  await pay(100n);
   await accounts.update({ key: key(), id: 'card', budget: { day: 150n, timeZone: 'Pacific/Honolulu' } });
   await passHours(23);
   assert.deepEqual(await used('card'), [{ day: 100n }], 'Tuesday is not spent twice');
@@ -146,15 +148,19 @@ test('a new amount or zone keeps the count, and a new kind of period starts at z
   assert.deepEqual(await used('card'), [{ day: 0n }]);
 });
 
-test('a zone that is already in the next month carries the count into it', async (t) => {
+test('a zone that is already in the next month resets the count, and an earlier hold returns nothing to it', async (t) => {
   const card = { id: 'card', asset, min: null, budget: { month: 900n, timeZone: 'America/New_York' } };
-  const { accounts, pay, used, key, passHours } = await budgetsOf(t, [card], Date.parse('2030-01-31T20:00-05:00'));
-  await pay(900n);
-  await accounts.update({ key: key(), id: 'card', budget: { month: 1_000n } });
-  await passHours(27 * 24);
-  assert.deepEqual(await used('card'), [{ month: 900n }]);
-  await passHours(24);
-  assert.deepEqual(await used('card'), [{ month: 0n }]);
+  const { ledger, pay, used, key } = await budgetsOf(t, [card], Date.parse('2030-01-31T20:00-05:00'));
+  await pay(800n);
+  const leg = { from: 'card', to: 'shop', amount: 100n };
+  await ledger
+    .begin({ type: 'move', key: key() })
+    .hold({ id: 'earlier', ...leg })
+    .update({ id: 'card', budget: { month: 1_000n } })
+    .transfer({ ...leg, amount: 7n })
+    .release({ hold: 'earlier' })
+    .commit();
+  assert.deepEqual(await used('card'), [{ month: 7n }]);
 });
 
 test('no response about a declined key names a group that the caller may not read', async (t) => {
