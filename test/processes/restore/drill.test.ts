@@ -18,8 +18,8 @@ import { runProgram } from '../../support/released-programs.ts';
 const LIMITS = { deadlineMs: READY_MS, defaultDeadlineMs: READY_MS };
 const ONLY_DRILL_CLIENTS = { code: 'WRONG_CLUSTER', message: /serves only clients whose URL has \?drill=true/ };
 
-async function siteOf(context: TestContext, options: Partial<DevClusterOptions> = {}) {
-  const [source, directory] = [await startCluster(context, { nodes: 1 }), await temporaryDirectory(context)];
+async function siteOf(context: TestContext, options: Partial<DevClusterOptions> = {}, ofSource: Partial<DevClusterOptions> = {}) {
+  const [source, directory] = [await startCluster(context, { nodes: 1, ...ofSource }), await temporaryDirectory(context)];
   const backup = join(directory, 'backup');
   await commandsOf(source).json('submit', 'payment', '--key', 'first');
   await commandsOf(source).json('backup', 'save', backup);
@@ -145,7 +145,8 @@ test('a drill whose genesis lacks the record keeps serving the URL of its instal
 });
 
 test('the last release can neither run a drill nor use one', { skip: needs('the release history') }, async (context) => {
-  const [released, { drill, restore, url }] = [await releasedVersion(LAST_RELEASE), await siteOf(context)];
+  const released = await releasedVersion(LAST_RELEASE);
+  const { drill, restore, url } = await siteOf(context, {}, { program: () => released.main });
   await restore('--drill');
   assert.match((await runProgram(released.main, 'serve', '--config', drill.configFile('n1'))).text, /has format 3/);
   drill.startNode('n1');

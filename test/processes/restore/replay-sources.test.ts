@@ -63,7 +63,11 @@ test('a backup is replayed to its end, and what services add to it is expected',
 test('refunds and a late clearing are replayed although only the source has what they refer to', RELEASED, async (context) => {
   const { main } = await releasedVersion(LAST_RELEASE);
   const restored = { nodes: 2, program: (id: string) => (id === 'n2' ? main : MAIN) };
-  const site = await startSite(context, { storage: { retention: { bytes: '4MiB' }, snapshotInterval: '256KiB' }, restored });
+  const site = await startSite(context, {
+    storage: { retention: { bytes: '4MiB' }, snapshotInterval: '256KiB' },
+    program: () => main,
+    restored,
+  });
   const note = () => site.ledger.submit({ type: 'note', data: Buffer.alloc(300_000) });
   await until('the log is compacted', async () => {
     for (let count = 0; count < 4; count++) await note();

@@ -10,7 +10,7 @@ import { DEFAULT_CLUSTER_LIMITS } from '../../../consensus/vocabulary/limits.ts'
 import { generatedKey } from '../../support/generated-key.ts';
 import { asset, buy, excluding, expiryOf, fund, nameOf, resultsOf, startSite, sweep } from '../../support/lost-site.ts';
 import { needs } from '../../support/prerequisites.ts';
-import { commandInProcess, variablesFor } from '../../support/processes.ts';
+import { commandInProcess, MAIN, variablesFor } from '../../support/processes.ts';
 import { booksOf, type Report, reconcile } from '../../support/reconciliation.ts';
 import { LAST_RELEASE, releasedVersion } from '../../support/released.ts';
 import { runProgram } from '../../support/released-programs.ts';
@@ -129,14 +129,14 @@ test('a replay continues a reconciliation that has used substitute keys', {
   ...LONG,
   skip: needs('the release history'),
 }, async (context) => {
-  const site = await startSite(context);
+  const { main } = await releasedVersion(LAST_RELEASE);
+  const site = await startSite(context, { program: () => main, restored: { program: () => MAIN } });
   const opened = await site.accounts.open({ id: 'dee', asset });
   const mistake = await site.tip('dee', 1n);
   await site.accounts.transfer(fund('resubmitted', 'dee', 20n));
   await site.tip('dee', 300n);
   const { source } = await site.lose();
   const flags = excluding(nameOf(mistake));
-  const { main } = await releasedVersion(LAST_RELEASE);
   assert.match((await runProgram(main, 'reconcile', source, '--apply', ...flags, '--url', site.cluster.url)).text, /1 voided, 1 repeated/);
   await site.accounts.transfer(fund('resubmitted', 'dee', 20n));
   assert.equal(endOf(await site.replay(source)), '1 exclude');

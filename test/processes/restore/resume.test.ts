@@ -33,9 +33,9 @@ const OTHER = { type: 'note', key: 'lost', data: 'other' };
 const note = (key: string, partition = 1) => ({ type: 'note', key, data: key, partition });
 
 /** An old cluster with one transaction in each partition, and its backup. */
-async function oldSite(context: TestContext, partitions = 1) {
+async function oldSite(context: TestContext, partitions = 1, oldOptions: Partial<DevClusterOptions> = {}) {
   const directory = await temporaryDirectory(context);
-  const old = await startCluster(context, { nodes: 1, partitions });
+  const old = await startCluster(context, { nodes: 1, partitions, ...oldOptions });
   const ledger = await connectTo(context, old);
   for (let partition = 1; partition <= partitions; partition++) await ledger.submit(note('kept', partition));
   const save = (name: string) => saveBackup(old, join(directory, name));
@@ -263,8 +263,8 @@ test('retention keeps what follows the restored log until the cluster resumes', 
 });
 
 test('a record that the last release has compacted is refused, as a compacted log without one is', RELEASED, async (context) => {
-  const { backup, restore } = await oldSite(context);
   const { main } = await releasedVersion(LAST_RELEASE);
+  const { backup, restore } = await oldSite(context, 1, { program: () => main });
   for (const isRecorded of [true, false]) {
     const { cluster, admin, run } = await restore({ storage: { retention: 'snapshot' }, program: () => main });
     if (isRecorded) await reconcile(cluster, backup, '--apply');

@@ -108,7 +108,7 @@ test('a forced resume settles an unfinished run for all later clusters', LONG, a
 
 test('an inherited record that the last release has compacted counts as unfinished', RELEASED, async (context) => {
   const { main } = await releasedVersion(LAST_RELEASE);
-  const { site, first, save } = await twoClusters(context, { restored: { storage: { retention: 'snapshot' }, program: () => main } });
+  const { site, first, save } = await twoClusters(context, { program: () => main, restored: { storage: { retention: 'snapshot' } } });
   await reconcile(site.cluster, first, ...APPLY);
   await until('the record is compacted', async () => {
     await Promise.all(Array.from({ length: 8 }, () => site.ledger.submit({ type: 'fill', data: 'x'.repeat(200_000) })));

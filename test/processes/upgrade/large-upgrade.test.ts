@@ -114,7 +114,7 @@ async function checkUpgrade(context: TestContext): Promise<void> {
 
   program = MAIN;
   await payments.during(upgrade(cluster));
-  assert.equal((await ledger.status()).isUpgradePending, undefined);
+  assert.equal((await ledger.status()).isUpgradePending, true);
   report('upgraded');
   await payments.during(replaceLostNode(cluster, ledger));
   report('replaced');
