@@ -4,6 +4,33 @@ package ledgerline
 
 import "time"
 
+// NewBudget is the API's BudgetRequest object. The most that may be spent in each kind of calendar period. It
+// needs at least one amount.
+type NewBudget struct {
+	// The amount for each date. Default: no limit.
+	Day OptionalAmount `json:"day"`
+
+	// The amount for each week from Monday. Default: no limit.
+	Week OptionalAmount `json:"week"`
+
+	// The amount for each month. Default: no limit.
+	Month OptionalAmount `json:"month"`
+
+	// The IANA name of the zone in which periods begin. Default: UTC.
+	TimeZone string `json:"timeZone"`
+}
+
+// MarshalJSON omits unset fields.
+func (m NewBudget) MarshalJSON() ([]byte, error) {
+	return marshalRequest(m)
+}
+
+// UnmarshalJSON implements json.Unmarshaler.
+func (m *NewBudget) UnmarshalJSON(data []byte) error {
+	type plain NewBudget
+	return unmarshalRequest(data, (*plain)(m))
+}
+
 // NewAccount is the API's NewAccount object. An account to open.
 type NewAccount struct {
 	// The id of an account: 1 to 256 bytes of UTF-8.
@@ -22,6 +49,14 @@ type NewAccount struct {
 
 	// The application's own data: a JSON object of at most 1 KiB.
 	Metadata map[string]any `json:"metadata"`
+
+	// The most that the account, and the accounts that have it as a group, may spend in a day, a week or a month.
+	// Default: none. See [BudgetOf].
+	Budget Setting[NewBudget] `json:"budget"`
+
+	// Up to four other accounts with the same asset, against whose budgets its spending also counts. Default: none.
+	// See [BudgetGroupsOf].
+	BudgetGroups Setting[[]string] `json:"budgetGroups"`
 }
 
 // MarshalJSON omits unset fields.
@@ -45,6 +80,13 @@ type Update struct {
 
 	// The application's own data: a JSON object of at most 1 KiB.
 	Metadata map[string]any `json:"metadata"`
+
+	// Replaces the whole budget, or removes it with NoBudget(). A kind of period that stays keeps what is used. See
+	// [BudgetOf].
+	Budget Setting[NewBudget] `json:"budget"`
+
+	// Replaces all groups, or removes them with NoBudgetGroups(). See [BudgetGroupsOf].
+	BudgetGroups Setting[[]string] `json:"budgetGroups"`
 
 	// The type of the transaction, 1 to 64 bytes. Default: ledgerline.account. and the operation.
 	Type string `json:"type"`
@@ -504,6 +546,13 @@ type UpdateOperation struct {
 
 	// The application's own data: a JSON object of at most 1 KiB.
 	Metadata map[string]any `json:"metadata"`
+
+	// Replaces the whole budget, or removes it with NoBudget(). A kind of period that stays keeps what is used. See
+	// [BudgetOf].
+	Budget Setting[NewBudget] `json:"budget"`
+
+	// Replaces all groups, or removes them with NoBudgetGroups(). See [BudgetGroupsOf].
+	BudgetGroups Setting[[]string] `json:"budgetGroups"`
 }
 
 // MarshalJSON omits unset fields.
@@ -896,6 +945,33 @@ type Receipt struct {
 	Created []string `json:"created"`
 }
 
+// Budget is the API's Budget object. The most that may be spent in each kind of calendar period.
+type Budget struct {
+	// The amount for a date. Absent if days are not limited.
+	Day Amount `json:"day"`
+
+	// The amount for a week from Monday. Absent if weeks are not limited.
+	Week Amount `json:"week"`
+
+	// The amount for a month. Absent if months are not limited.
+	Month Amount `json:"month"`
+
+	// The IANA name of the zone in which periods begin.
+	TimeZone string `json:"timeZone"`
+}
+
+// BudgetAmounts is the API's BudgetAmounts object. An amount for each kind of period that a budget limits.
+type BudgetAmounts struct {
+	// The amount for a date. Absent if days are not limited.
+	Day Amount `json:"day"`
+
+	// The amount for a week from Monday. Absent if weeks are not limited.
+	Week Amount `json:"week"`
+
+	// The amount for a month. Absent if months are not limited.
+	Month Amount `json:"month"`
+}
+
 // Account is the API's Account object. An account. A read with asOf or effectiveBefore has only ID, Asset,
 // Balance, Offset and Final.
 type Account struct {
@@ -937,6 +1013,15 @@ type Account struct {
 
 	// With asOf or effectiveBefore: true if the result can never change.
 	Final bool `json:"final"`
+
+	// Absent if the account has no budget.
+	Budget *Budget `json:"budget"`
+
+	// The accounts against whose budgets its spending also counts, if any.
+	BudgetGroups []string `json:"budgetGroups"`
+
+	// What is used of Budget in the current periods. It can exceed the budget.
+	BudgetUsed *BudgetAmounts `json:"budgetUsed"`
 }
 
 // Hold is the API's Hold object. An open hold, with the amount that it still reserves.
@@ -1145,6 +1230,12 @@ type AccountChange struct {
 	Status string `json:"status"`
 
 	Metadata map[string]any `json:"metadata"`
+
+	// Absent if the account has no budget.
+	Budget *Budget `json:"budget"`
+
+	// The accounts against whose budgets its spending also counts, if any.
+	BudgetGroups []string `json:"budgetGroups"`
 }
 
 // RefundedLeg is the API's RefundedLeg object. A leg of a refund, and the leg of the original whose money it

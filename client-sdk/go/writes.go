@@ -22,7 +22,7 @@ func (c *Client) Open(ctx context.Context, accounts ...NewAccount) (*Receipt, er
 	return fetch(ctx, c, call, func(r *Receipt) bool { return r.Partition == c.partition && r.Offset > 0 })
 }
 
-// Update changes the limits, status or metadata of the account with the given id.
+// Update changes the limits, budget, status or metadata of the account with the given id.
 func (c *Client) Update(ctx context.Context, key, id string, update Update) (*Receipt, error) {
 	return c.write(ctx, call{method: http.MethodPatch, path: "/v1/accounts/-", query: c.idQuery(id, nil), key: key}, update)
 }

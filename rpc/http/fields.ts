@@ -293,7 +293,8 @@ export function checked<Schema extends z.ZodType>(
 
 /** Earlier gateways accepted a null limit, and earlier clients omitted null fields, so the write may have paid. */
 function nullField(subject: string, name: PropertyKey | undefined): Problem {
-  const value = name === 'min' || name === 'max' ? 'a value, or "none" for no limit' : 'a value';
+  const isRemovable = ['min', 'max', 'budget', 'budgetGroups'].includes(String(name));
+  const value = isRemovable ? 'a value, or "none" for no limit' : 'a value';
   const advice = `send ${value}, or omit the field if you intend its default`;
   return new Problem('INVALID', `${subject} is null`, { refusal: { subject: 'request', advice } });
 }

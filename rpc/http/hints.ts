@@ -56,6 +56,8 @@ function declineAdvice(reason: AccountDeclineReason | undefined, partition: numb
       return `unfreeze the account with ${UPDATE} and {"status": "open"}`;
     case 'ACCOUNT_EXISTS':
       return `open it with its asset and its current limits, and change limits with ${UPDATE}`;
+    case 'BUDGET_EXCEEDED':
+      return `\`GET /v1/accounts/{id}\` shows \`budgetUsed\`: use a smaller amount, wait for the next period, or raise the \`budget\` with ${UPDATE}`;
     case 'UNKNOWN_HOLD':
       return `partition ${partition} has no such hold: pass its \`id\`, which defaults to the key of the request that placed it`;
     case 'CONDITION_FAILED':

@@ -111,11 +111,24 @@ const RefundedLeg = z
     originalLeg: integer.describe('The position in the `legs` of the original, from 0.'),
   })
   .meta({ id: 'RefundedLeg', description: 'A leg of a refund, and the leg of the original whose money it returned.' });
+const periodAmounts = {
+  day: amount.optional().describe('The amount for a date. Absent if days are not limited.'),
+  week: amount.optional().describe('The amount for a week from Monday. Absent if weeks are not limited.'),
+  month: amount.optional().describe('The amount for a month. Absent if months are not limited.'),
+};
+const Budget = z
+  .object({ ...periodAmounts, timeZone: z.string().describe('The IANA name of the zone in which periods begin.') })
+  .meta({ id: 'Budget', description: 'The most that may be spent in each kind of calendar period.' });
+const BudgetAmounts = z
+  .object(periodAmounts)
+  .meta({ id: 'BudgetAmounts', description: 'An amount for each kind of period that a budget limits.' });
 const settings = {
   min: amount.nullable().optional().describe('The lowest allowed available balance, or null.'),
   max: amount.nullable().optional().describe('The highest allowed balance, or null.'),
   status: enumerationSchema(ACCOUNT_STATUS).optional(),
   metadata: z.record(z.string(), z.unknown()).optional(),
+  budget: Budget.optional().describe('Absent if the account has no budget.'),
+  budgetGroups: z.array(z.string()).optional().describe('The accounts against whose budgets its spending also counts, if any.'),
 };
 const AccountChange = z
   .object({ id: z.string(), asset: z.string(), ...settings })
@@ -157,6 +170,7 @@ export const Account = z
     heldDebits: amount.optional(),
     heldCredits: amount.optional(),
     ...settings,
+    budgetUsed: BudgetAmounts.optional().describe('What is used of `budget` in the current periods. It can exceed the budget.'),
     offset: readAt,
     final,
   })

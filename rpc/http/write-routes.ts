@@ -251,7 +251,7 @@ export const WRITE_ROUTES: readonly Route[] = [
     tag: 'Accounts',
     operationId: 'updateAccount',
     summary: 'Update an account',
-    description: 'Changes the limits, status or metadata of an account.',
+    description: 'Changes the limits, budget, status or metadata of an account.',
     params: z.object({ id: accountId }),
     query: z.strictObject({ id: idParameter, partition: partitionParameter }),
     body: UpdateRequest,

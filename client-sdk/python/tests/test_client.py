@@ -58,6 +58,21 @@ class ClientTest(unittest.TestCase):
             exec(example.replace("http://127.0.0.1:7400", self.server.url), {})
         self.assertEqual(output.getvalue(), "[1200, 450, 10, 10, -300]\n")
 
+    def test_a_budget_is_set_and_removed_but_none_does_not_lift_it(self) -> None:
+        missing: Any = None
+        with self.assertRaises(Unsettled):
+            self.ledger.open(id="family", asset="EUR/2", budget=missing)
+        self.ledger.open(id="family", asset="EUR/2", budget={"day": 4, "time_zone": "Asia/Tokyo"})
+        self.ledger.open(id="card", asset="EUR/2", min="none", budget_groups=["family"])
+        with self.assertRaises(Declined) as declined:
+            self.pay("over", from_="card", amount=5)
+        self.assertEqual(declined.exception.reason, "BUDGET_EXCEEDED")
+        family = self.ledger.get("family")
+        assert family is not None and family.budget is not None and family.budget_used is not None
+        self.assertEqual((family.budget.day, family.budget.time_zone, family.budget_used.day), (4, "Asia/Tokyo", 0))
+        self.ledger.update("card", key="leave", budget="none", budget_groups="none")
+        self.pay("free", from_="card", amount=5)
+
     def test_only_an_int_is_an_amount(self) -> None:
         for amount in (12.0, True, "12", Decimal(12)):
             with self.assertRaisesRegex(TypeError, "smallest unit"):

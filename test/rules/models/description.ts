@@ -39,6 +39,8 @@ export interface Field {
    * refuses it, and reports that an earlier attempt may have paid.
    */
   readonly onNull?: 'refuse' | 'send' | undefined;
+  /** True if a request can send "none" instead of a value of `type`, which removes the setting. */
+  readonly isRemovable?: boolean;
   /** Its row in `ADDED_RESPONSE_FIELDS`, from 1. Otherwise 0. */
   readonly revision?: number;
 }
@@ -62,6 +64,7 @@ interface Schema {
   readonly format?: string;
   readonly contentEncoding?: string;
   readonly enum?: readonly string[];
+  readonly const?: string;
   readonly anyOf?: readonly Schema[];
   readonly items?: Schema;
   readonly properties?: Readonly<Record<string, Schema>>;
@@ -90,7 +93,10 @@ const REFUSES_NULL = /^(Source\.(atMost|keep)$|Revers\w+\.amounts?$|(LegRequest|
  */
 const ADDED_RESPONSE_FIELDS = [
   ['partlyReverses', 'reinstates', 'refundedLegs', 'reversible', 'reversalOffsets'],
-  ['StatementLine.data', 'StatementLine.dataBase64'],
+  [
+    ...['StatementLine.data', 'StatementLine.dataBase64'],
+    ...['Account.budget', 'Account.budgetGroups', 'Account.budgetUsed', 'AccountChange.budget', 'AccountChange.budgetGroups'],
+  ],
 ];
 
 /** Returns the named components and all that they refer to. Each model follows those that it uses. */
@@ -104,7 +110,8 @@ export function describeModels(names: readonly string[]): Model[] {
     const fields = Object.entries(schema.properties).map(([fieldName, field]) => ({
       name: fieldName,
       doc: JSON_NOTES.reduce((doc, note) => doc.replace(note, ''), field.description ?? ''),
-      type: typeOf(withoutNull(field)),
+      type: typeOf(withoutNone(withoutNull(field))),
+      isRemovable: withoutNone(field) !== field,
       isRequired: schema.required?.includes(fieldName) === true && withoutNull(field) === field,
       onNull: REFUSES_NULL.test(`${name}.${fieldName}`) ? ('refuse' as const) : isLimit(schema, fieldName) ? ('send' as const) : undefined,
       revision: ADDED_RESPONSE_FIELDS.findIndex((row) => row.includes(fieldName) || row.includes(`${name}.${fieldName}`)) + 1,
@@ -136,11 +143,17 @@ function isLimit({ additionalProperties, required = [], properties = {} }: Schem
   if (additionalProperties !== false || required.includes(name)) return false;
   // A transfer needs its `amount`, unless it has `legs`.
   if (name === 'amount' && 'legs' in properties) return false;
-  // A new account has no maximum by default, whereas its default minimum is safe, and an update keeps both.
-  if (name === 'max') return 'asset' in properties;
+  // A new account has no maximum or budget by default, whereas its default minimum is safe. An update keeps them all.
+  if (['max', 'budget', 'budgetGroups'].includes(name)) return 'asset' in properties;
   // `status` is a condition in `require`, but a setting in `update`.
   if (name === 'status' && !('balance' in properties)) return false;
   return LIMIT_NAMES.includes(name) || properties[name]?.['x-ledgerline-type'] === 'amount';
+}
+
+/** Returns the same object unless the schema is a union with "none". */
+function withoutNone(schema: Schema): Schema {
+  const [first, second] = schema.anyOf ?? [];
+  return first !== undefined && second?.const === 'none' ? first : schema;
 }
 
 /** Returns the same object if the schema does not allow null. */

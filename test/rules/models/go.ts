@@ -5,6 +5,7 @@ const COMPONENTS = `NewAccount UpdateRequest TransferRequest BatchTransfer HoldR
   ReleaseRequest ReversalRequest TransactionRequest Receipt Account Hold HoldDetails StatementLine Totals Movement
   Transaction AccountTransaction StateEntry KeyResolution Problem`.split(/\s+/);
 const RENAMED: Readonly<Record<string, string>> = {
+  BudgetRequest: 'NewBudget',
   UpdateRequest: 'Update',
   TransferRequest: 'Transfer',
   HoldRequest: 'NewHold',
@@ -38,8 +39,9 @@ function typeName(type: FieldType): string {
 }
 
 /** An optional field is a pointer if its zero value differs from its absence. */
-function fieldType({ isRequest, name: model }: Model, { name, type, isRequired, onNull }: Field): string {
+function fieldType({ isRequest, name: model }: Model, { name, type, isRequired, isRemovable, onNull }: Field): string {
   if (name === 'partition') return 'int';
+  if (isRemovable) return `Setting[${typeName(type)}]`;
   // The gateway accepts RFC 3339 for every time in a request.
   if (isRequest && type.kind === 'timeMs') return SCALARS.timeText;
   // A nil slice would be omitted. The pointer also keeps `LegRequest` and `ReverseOperation` comparable.
@@ -65,7 +67,9 @@ function comment(model: Model, text: string, indent = ''): string {
 function fieldText(model: Model, field: Field): string {
   const values = field.type.kind === 'enum' ? ` Known values: ${field.type.values.map((value) => `"${value}"`).join(', ')}.` : '';
   const sendsEmpty = field.type.kind === 'limit' && field.onNull !== undefined ? ' empty:"null"' : '';
-  return `${comment(model, field.doc + values, '\t')}\t${fieldName(field.name)} ${fieldType(model, field)} \`json:"${field.name}"${sendsEmpty}\`\n`;
+  const setting = fieldName(field.name);
+  const doc = field.isRemovable ? `${field.doc.replace('`none`', `No${setting}()`)} See [${setting}Of].` : field.doc;
+  return `${comment(model, doc + values, '\t')}\t${fieldName(field.name)} ${fieldType(model, field)} \`json:"${field.name}"${sendsEmpty}\`\n`;
 }
 
 /** Blank lines separate the fields, so that gofmt has no columns to align. */

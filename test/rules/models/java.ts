@@ -22,6 +22,7 @@ const NAMES: Readonly<Record<string, string>> = {
   ReleaseRequest: 'Release',
   ReversalRequest: 'Reversal',
   TransactionRequest: 'NewTransaction',
+  BudgetRequest: 'NewBudget',
   LegRequest: 'NewLeg',
   DeltaRequest: 'NewDelta',
   LockRequest: 'NewLock',
@@ -171,6 +172,13 @@ function factories(name: string, method: string, fields: readonly Field[]): stri
   });
 }
 
+/** The method that sends "none". */
+function remover(name: string, field: Field): string {
+  const signature = `public ${name} withNo${capitalized(field.name)}()`;
+  const doc = javadoc('  ', `Leaves the account without \`${field.name}\`.`);
+  return `${doc}  ${signature} {\n    return new ${name}(with("${field.name}", "none"));\n  }\n`;
+}
+
 function request(name: string, model: Model): string {
   const fields = model.fields.filter((field) => field.name !== 'partition');
   const pick = (...names: string[]) =>
@@ -191,7 +199,8 @@ function request(name: string, model: Model): string {
       const { declaration, value } = argument(field, form);
       const signature = `public ${name} with${capitalized(javaName(field))}(${declaration})`;
       const [method, note] = field.onNull && !declaration.startsWith('long ') ? NULL_CHECKS[field.onNull] : ['with', ''];
-      return `${javadoc('  ', field.doc + note)}  ${signature} {\n    return new ${name}(${method}("${field.name}", ${value}));\n  }\n`;
+      const doc = field.isRemovable ? field.doc.replace('`none`', `\`withNo${capitalized(field.name)}\``) : field.doc;
+      return `${javadoc('  ', doc + note)}  ${signature} {\n    return new ${name}(${method}("${field.name}", ${value}));\n  }\n`;
     }),
   );
   const members = [
@@ -199,6 +208,7 @@ function request(name: string, model: Model): string {
     `  private ${name}(Map<String, Object> fields) {\n    super(fields);\n  }\n`,
     ...Object.entries(forms).flatMap(([method, given]) => factories(name, method, given)),
     ...setters,
+    ...optional.filter(({ isRemovable }) => isRemovable).map((field) => remover(name, field)),
   ];
   return `${javadoc('', model.doc)}public final class ${name} extends Params {\n${members.join('\n')}}\n`;
 }

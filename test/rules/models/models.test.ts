@@ -47,7 +47,8 @@ test('the clients send null in every other field where omitting it lifts a limit
     fields.filter(({ onNull }) => onNull === 'send').map(({ name }) => `${model}.${name}`),
   );
   assert.deepEqual(sent, [
-    'NewAccount.max',
+    ...['day', 'week', 'month'].map((name) => `BudgetRequest.${name}`),
+    ...['max', 'budget', 'budgetGroups'].map((name) => `NewAccount.${name}`),
     'HoldOperation.atLeast',
     'CaptureOperation.amount',
     ...['eq', 'gte', 'lte'].map((name) => `AmountBounds.${name}`),

@@ -94,13 +94,11 @@ function absent({ kind }: FieldType): string {
 }
 
 function declarations(fields: readonly Field[], model: Model): string[] {
-  return fields.flatMap(({ name, type, doc, isRequired, onNull, revision }) => {
+  return fields.flatMap(({ name, type, doc, isRequired, isRemovable, onNull, revision }) => {
     const byDefault = absent(type) === 'None' ? 'None' : `field(default_factory=${type.kind === 'list' ? 'list' : 'dict'})`;
     const isNullable = !isRequired && onNull === undefined && (model.isRequest || absent(type) === 'None');
-    return [
-      `    ${snakeCase(name)}: ${annotation(type, model)}${isNullable ? ' | None' : ''}${revision ? ` = ${byDefault}` : ''}`,
-      ...docstring(doc),
-    ];
+    const others = `${isRemovable ? ' | Literal["none"]' : ''}${isNullable ? ' | None' : ''}`;
+    return [`    ${snakeCase(name)}: ${annotation(type, model)}${others}${revision ? ` = ${byDefault}` : ''}`, ...docstring(doc)];
   });
 }
 
@@ -144,7 +142,10 @@ function request(model: Model): string[] {
     ...variants(model).flatMap(typedDict),
     `_encode_${snakeCase(model.name)} = _values.object_encoder(`,
     ...fields.filter(({ onNull }) => onNull).map(({ name, onNull }) => `    ("${snakeCase(name)}", "${onNull}"),`),
-    ...fields.map(({ name, type }) => `    ${snakeCase(name)}=("${name}", ${encoder(type)}),`),
+    ...fields.map(({ name, type, isRemovable }) => {
+      const encode = isRemovable ? `_values.removable_encoder(${encoder(type)})` : encoder(type);
+      return `    ${snakeCase(name)}=("${name}", ${encode}),`;
+    }),
     ')',
   ];
 }

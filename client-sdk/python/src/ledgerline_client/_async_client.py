@@ -91,7 +91,7 @@ class AsyncLedgerline:
         return await self._transport.call(self._routes.open(fields))
 
     async def update(self, id: str, *, key: str, **fields: Unpack[params.UpdateRequest]) -> models.Receipt:
-        """Changes the limits, status or metadata of an account. `"none"` removes a limit, and `None` keeps it."""
+        """Changes the settings of an account. `"none"` removes a limit, a budget or groups, and `None` keeps them."""
         return await self._transport.call(self._routes.update(id, key, fields))
 
     async def transfer(self, *, key: str, **fields: Unpack[params.TransferRequest]) -> models.Receipt:

@@ -90,7 +90,7 @@ class Ledgerline:
         return self._transport.call(self._routes.open(fields))
 
     def update(self, id: str, *, key: str, **fields: Unpack[params.UpdateRequest]) -> models.Receipt:
-        """Changes the limits, status or metadata of an account. `"none"` removes a limit, and `None` keeps it."""
+        """Changes the settings of an account. `"none"` removes a limit, a budget or groups, and `None` keeps them."""
         return self._transport.call(self._routes.update(id, key, fields))
 
     def transfer(self, *, key: str, **fields: Unpack[params.TransferRequest]) -> models.Receipt:

@@ -69,6 +69,10 @@ def list_encoder(encode: Encoder) -> Encoder:
     return lambda items: [encode(item) for item in items]
 
 
+def removable_encoder(encode: Encoder) -> Encoder:
+    return lambda setting: "none" if setting == "none" else encode(setting)
+
+
 def encode_texts(texts: Iterable[object]) -> list[object]:
     """A str also yields strings, but only its characters."""
     items = None if isinstance(texts, str) else list(texts)

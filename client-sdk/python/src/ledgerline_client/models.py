@@ -92,6 +92,49 @@ def _decode_receipt(json: Any) -> Receipt:
 
 
 @dataclass(slots=True)
+class Budget:
+    """The most that may be spent in each kind of calendar period."""
+
+    day: int | None
+    """The amount for a date. Absent if days are not limited."""
+    week: int | None
+    """The amount for a week from Monday. Absent if weeks are not limited."""
+    month: int | None
+    """The amount for a month. Absent if months are not limited."""
+    time_zone: str
+    """The IANA name of the zone in which periods begin."""
+
+
+def _decode_budget(json: Any) -> Budget:
+    return Budget(
+        None if (value := json.get("day")) is None else int(value),
+        None if (value := json.get("week")) is None else int(value),
+        None if (value := json.get("month")) is None else int(value),
+        json["timeZone"],
+    )
+
+
+@dataclass(slots=True)
+class BudgetAmounts:
+    """An amount for each kind of period that a budget limits."""
+
+    day: int | None
+    """The amount for a date. Absent if days are not limited."""
+    week: int | None
+    """The amount for a week from Monday. Absent if weeks are not limited."""
+    month: int | None
+    """The amount for a month. Absent if months are not limited."""
+
+
+def _decode_budget_amounts(json: Any) -> BudgetAmounts:
+    return BudgetAmounts(
+        None if (value := json.get("day")) is None else int(value),
+        None if (value := json.get("week")) is None else int(value),
+        None if (value := json.get("month")) is None else int(value),
+    )
+
+
+@dataclass(slots=True)
 class Account:
     """An account. A read with `as_of` or `effective_before` has only `id`, `asset`, `balance`, `offset` and
     `final`."""
@@ -120,6 +163,12 @@ class Account:
     """The log offset at which this was read."""
     final: bool | None
     """With `as_of` or `effective_before`: true if the result can never change."""
+    budget: Budget | None = None
+    """Absent if the account has no budget."""
+    budget_groups: list[str] = field(default_factory=list)
+    """The accounts against whose budgets its spending also counts, if any."""
+    budget_used: BudgetAmounts | None = None
+    """What is used of `budget` in the current periods. It can exceed the budget."""
 
 
 def _decode_account(json: Any) -> Account:
@@ -138,6 +187,9 @@ def _decode_account(json: Any) -> Account:
         json.get("metadata"),
         json["offset"],
         json.get("final"),
+        None if (value := json.get("budget")) is None else _decode_budget(value),
+        json.get("budgetGroups") or [],
+        None if (value := json.get("budgetUsed")) is None else _decode_budget_amounts(value),
     )
 
 
@@ -405,6 +457,10 @@ class AccountChange:
     """The highest allowed balance, or null."""
     status: str | None
     metadata: Mapping[str, Any] | None
+    budget: Budget | None = None
+    """Absent if the account has no budget."""
+    budget_groups: list[str] = field(default_factory=list)
+    """The accounts against whose budgets its spending also counts, if any."""
 
 
 def _decode_account_change(json: Any) -> AccountChange:
@@ -415,6 +471,8 @@ def _decode_account_change(json: Any) -> AccountChange:
         None if (value := json.get("max")) is None else int(value),
         json.get("status"),
         json.get("metadata"),
+        None if (value := json.get("budget")) is None else _decode_budget(value),
+        json.get("budgetGroups") or [],
     )
 
 

@@ -8,6 +8,30 @@ from typing import Any, Literal, TypedDict
 from . import _values
 
 
+class BudgetRequest(TypedDict, total=False):
+    """The most that may be spent in each kind of calendar period. It needs at least one amount."""
+
+    day: int
+    """The amount for each date. Default: no limit."""
+    week: int
+    """The amount for each week from Monday. Default: no limit."""
+    month: int
+    """The amount for each month. Default: no limit."""
+    time_zone: str | None
+    """The IANA name of the zone in which periods begin. Default: `UTC`."""
+
+
+_encode_budget_request = _values.object_encoder(
+    ("day", "send"),
+    ("week", "send"),
+    ("month", "send"),
+    day=("day", _values.encode_amount),
+    week=("week", _values.encode_amount),
+    month=("month", _values.encode_amount),
+    time_zone=("timeZone", str),
+)
+
+
 class _OpenAccountRequest(TypedDict):
     id: str
     """The id of an account: 1 to 256 bytes of UTF-8."""
@@ -26,6 +50,11 @@ class OpenAccountRequest(_OpenAccountRequest, total=False):
     smallest unit of the asset."""
     metadata: Mapping[str, Any] | None
     """The application's own data: a JSON object of at most 1 KiB."""
+    budget: BudgetRequest | Literal["none"]
+    """The most that the account, and the accounts that have it as a group, may spend in a day, a week or a month.
+    Default: none."""
+    budget_groups: Sequence[str] | Literal["none"]
+    """Up to four other accounts with the same asset, against whose budgets its spending also counts. Default: none."""
     type: str | None
     """The type of the transaction, 1 to 64 bytes. Default: `ledgerline.account.` and the operation."""
     data: str | bytes | None
@@ -39,11 +68,15 @@ class OpenAccountRequest(_OpenAccountRequest, total=False):
 
 _encode_open_account_request = _values.object_encoder(
     ("max", "send"),
+    ("budget", "send"),
+    ("budget_groups", "send"),
     id=("id", str),
     asset=("asset", str),
     min=("min", _values.encode_limit),
     max=("max", _values.encode_limit),
     metadata=("metadata", dict),
+    budget=("budget", _values.removable_encoder(_encode_budget_request)),
+    budget_groups=("budgetGroups", _values.removable_encoder(_values.encode_texts)),
     type=("type", str),
     data=("data", _values.encode_bytes),
     tags=("tags", _values.encode_tags),
@@ -69,15 +102,24 @@ class NewAccount(_NewAccount, total=False):
     smallest unit of the asset."""
     metadata: Mapping[str, Any] | None
     """The application's own data: a JSON object of at most 1 KiB."""
+    budget: BudgetRequest | Literal["none"]
+    """The most that the account, and the accounts that have it as a group, may spend in a day, a week or a month.
+    Default: none."""
+    budget_groups: Sequence[str] | Literal["none"]
+    """Up to four other accounts with the same asset, against whose budgets its spending also counts. Default: none."""
 
 
 _encode_new_account = _values.object_encoder(
     ("max", "send"),
+    ("budget", "send"),
+    ("budget_groups", "send"),
     id=("id", str),
     asset=("asset", str),
     min=("min", _values.encode_limit),
     max=("max", _values.encode_limit),
     metadata=("metadata", dict),
+    budget=("budget", _values.removable_encoder(_encode_budget_request)),
+    budget_groups=("budgetGroups", _values.removable_encoder(_values.encode_texts)),
 )
 
 
@@ -120,6 +162,10 @@ class UpdateRequest(TypedDict, total=False):
     status: Literal["open", "frozen", "closed"] | None
     metadata: Mapping[str, Any] | None
     """The application's own data: a JSON object of at most 1 KiB."""
+    budget: BudgetRequest | Literal["none"] | None
+    """Replaces the whole budget, or removes it with `none`. A kind of period that stays keeps what is used."""
+    budget_groups: Sequence[str] | Literal["none"] | None
+    """Replaces all groups, or removes them with `none`."""
     type: str | None
     """The type of the transaction, 1 to 64 bytes. Default: `ledgerline.account.` and the operation."""
     data: str | bytes | None
@@ -139,6 +185,8 @@ _encode_update_request = _values.object_encoder(
     max=("max", _values.encode_limit),
     status=("status", None),
     metadata=("metadata", dict),
+    budget=("budget", _values.removable_encoder(_encode_budget_request)),
+    budget_groups=("budgetGroups", _values.removable_encoder(_values.encode_texts)),
     type=("type", str),
     data=("data", _values.encode_bytes),
     tags=("tags", _values.encode_tags),
@@ -580,6 +628,10 @@ class UpdateOperation(_UpdateOperation, total=False):
     status: Literal["open", "frozen", "closed"] | None
     metadata: Mapping[str, Any] | None
     """The application's own data: a JSON object of at most 1 KiB."""
+    budget: BudgetRequest | Literal["none"] | None
+    """Replaces the whole budget, or removes it with `none`. A kind of period that stays keeps what is used."""
+    budget_groups: Sequence[str] | Literal["none"] | None
+    """Replaces all groups, or removes them with `none`."""
 
 
 _encode_update_operation = _values.object_encoder(
@@ -588,6 +640,8 @@ _encode_update_operation = _values.object_encoder(
     max=("max", _values.encode_limit),
     status=("status", None),
     metadata=("metadata", dict),
+    budget=("budget", _values.removable_encoder(_encode_budget_request)),
+    budget_groups=("budgetGroups", _values.removable_encoder(_values.encode_texts)),
 )
 
 

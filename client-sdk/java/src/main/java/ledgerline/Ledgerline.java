@@ -87,7 +87,7 @@ public final class Ledgerline implements AutoCloseable {
     return call(request, null, body -> receipt(body, null));
   }
 
-  /** Changes the limits, status or metadata of an account. */
+  /** Changes the limits, budget, status or metadata of an account. */
   public Receipt update(String key, String id, AccountUpdate update) {
     return write("PATCH", "/v1/accounts/-", Map.of("id", id), key, update);
   }

@@ -34,6 +34,7 @@ import ledgerline.model.Capture;
 import ledgerline.model.Key;
 import ledgerline.model.Limit;
 import ledgerline.model.NewAccount;
+import ledgerline.model.NewBudget;
 import ledgerline.model.NewDelta;
 import ledgerline.model.NewHold;
 import ledgerline.model.NewTransaction;
@@ -73,6 +74,20 @@ class LedgerlineTest {
         .toList();
     test.close();
     assertEquals(List.of(false), ledgers.stream().map(ProcessHandle::isAlive).toList());
+  }
+
+  @Test
+  void aBudgetIsSetAndRemovedButNullDoesNotLiftIt() {
+    var family = NewAccount.of("family", "EUR/2");
+    var card = NewAccount.of("card", "EUR/2").withMin(Limit.NONE).withBudgetGroups(List.of("family"));
+    assertThrows(UnsettledException.class, () -> ledger.open(family.withBudget(null)));
+    ledger.open(family.withBudget(NewBudget.create().withDay(4).withTimeZone("Asia/Tokyo")), card);
+    var payment = Transfer.of("card", "bank", 5);
+    assertEquals("BUDGET_EXCEEDED", assertThrows(DeclinedException.class, () -> ledger.transfer("over", payment)).reason());
+    var account = ledger.get("family").orElseThrow();
+    assertEquals(List.of(BigInteger.valueOf(4), BigInteger.ZERO), List.of(account.budget().day(), account.budgetUsed().day()));
+    ledger.update("leave", "card", AccountUpdate.create().withNoBudget().withNoBudgetGroups());
+    assertEquals(List.of(), ledger.get("card").orElseThrow().budgetGroups());
   }
 
   @Test

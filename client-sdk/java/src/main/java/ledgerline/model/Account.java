@@ -3,6 +3,7 @@ package ledgerline.model;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.math.BigInteger;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -18,6 +19,9 @@ import java.util.Map;
  * @param max The highest allowed balance, or null.
  * @param offset The log offset at which this was read.
  * @param isFinal With {@code asOf} or {@code effectiveBefore}: true if the result can never change.
+ * @param budget Absent if the account has no budget.
+ * @param budgetGroups The accounts against whose budgets its spending also counts, if any.
+ * @param budgetUsed What is used of {@code budget} in the current periods. It can exceed the budget.
  */
 public record Account(
     @JsonProperty(value = "id", required = true) String id,
@@ -33,8 +37,48 @@ public record Account(
     @JsonProperty("status") String status,
     @JsonProperty("metadata") Map<String, Object> metadata,
     @JsonProperty(value = "offset", required = true) long offset,
-    @JsonProperty("final") Boolean isFinal) {
+    @JsonProperty("final") Boolean isFinal,
+    @JsonProperty("budget") Budget budget,
+    @JsonProperty("budgetGroups") List<String> budgetGroups,
+    @JsonProperty("budgetUsed") BudgetAmounts budgetUsed) {
   public Account {
     if (metadata == null) metadata = Map.of();
+    if (budgetGroups == null) budgetGroups = List.of();
+  }
+
+  /** Leaves {@code budget} and the components after it empty. */
+  public Account(
+      String id,
+      String asset,
+      BigInteger balance,
+      BigInteger available,
+      BigInteger debits,
+      BigInteger credits,
+      BigInteger heldDebits,
+      BigInteger heldCredits,
+      BigInteger min,
+      BigInteger max,
+      String status,
+      Map<String, Object> metadata,
+      long offset,
+      Boolean isFinal) {
+    this(
+        id,
+        asset,
+        balance,
+        available,
+        debits,
+        credits,
+        heldDebits,
+        heldCredits,
+        min,
+        max,
+        status,
+        metadata,
+        offset,
+        isFinal,
+        null,
+        null,
+        null);
   }
 }

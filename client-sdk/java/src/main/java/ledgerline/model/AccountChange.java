@@ -3,12 +3,15 @@ package ledgerline.model;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.math.BigInteger;
+import java.util.List;
 import java.util.Map;
 
 /**
  * The settings of an account after it was opened or updated.
  * @param min The lowest allowed available balance, or null.
  * @param max The highest allowed balance, or null.
+ * @param budget Absent if the account has no budget.
+ * @param budgetGroups The accounts against whose budgets its spending also counts, if any.
  */
 public record AccountChange(
     @JsonProperty(value = "id", required = true) String id,
@@ -16,8 +19,30 @@ public record AccountChange(
     @JsonProperty("min") BigInteger min,
     @JsonProperty("max") BigInteger max,
     @JsonProperty("status") String status,
-    @JsonProperty("metadata") Map<String, Object> metadata) {
+    @JsonProperty("metadata") Map<String, Object> metadata,
+    @JsonProperty("budget") Budget budget,
+    @JsonProperty("budgetGroups") List<String> budgetGroups) {
   public AccountChange {
     if (metadata == null) metadata = Map.of();
+    if (budgetGroups == null) budgetGroups = List.of();
+  }
+
+  /** Leaves {@code budget} and the components after it empty. */
+  public AccountChange(
+      String id,
+      String asset,
+      BigInteger min,
+      BigInteger max,
+      String status,
+      Map<String, Object> metadata) {
+    this(
+        id,
+        asset,
+        min,
+        max,
+        status,
+        metadata,
+        null,
+        null);
   }
 }

@@ -47,6 +47,19 @@ public final class AccountUpdate extends Params {
     return new AccountUpdate(with("metadata", metadata));
   }
 
+  /**
+   * Replaces the whole budget, or removes it with {@code withNoBudget}. A kind of period that stays keeps what is
+   * used.
+   */
+  public AccountUpdate withBudget(NewBudget budget) {
+    return new AccountUpdate(with("budget", budget));
+  }
+
+  /** Replaces all groups, or removes them with {@code withNoBudgetGroups}. */
+  public AccountUpdate withBudgetGroups(List<String> budgetGroups) {
+    return new AccountUpdate(with("budgetGroups", budgetGroups));
+  }
+
   /** The type of the transaction, 1 to 64 bytes. Default: {@code ledgerline.account.} and the operation. */
   public AccountUpdate withType(String type) {
     return new AccountUpdate(with("type", type));
@@ -81,5 +94,15 @@ public final class AccountUpdate extends Params {
    */
   public AccountUpdate withReplaces(List<String> replaces) {
     return new AccountUpdate(with("replaces", replaces));
+  }
+
+  /** Leaves the account without {@code budget}. */
+  public AccountUpdate withNoBudget() {
+    return new AccountUpdate(with("budget", "none"));
+  }
+
+  /** Leaves the account without {@code budgetGroups}. */
+  public AccountUpdate withNoBudgetGroups() {
+    return new AccountUpdate(with("budgetGroups", "none"));
   }
 }

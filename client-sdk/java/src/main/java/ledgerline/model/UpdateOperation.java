@@ -2,6 +2,7 @@
 package ledgerline.model;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
+import java.util.List;
 import java.util.Map;
 
 /** A change to an account. An absent field stays unchanged. */
@@ -44,5 +45,28 @@ public final class UpdateOperation extends Params {
   /** The application's own data: a JSON object of at most 1 KiB. */
   public UpdateOperation withMetadata(Map<String, Object> metadata) {
     return new UpdateOperation(with("metadata", metadata));
+  }
+
+  /**
+   * Replaces the whole budget, or removes it with {@code withNoBudget}. A kind of period that stays keeps what is
+   * used.
+   */
+  public UpdateOperation withBudget(NewBudget budget) {
+    return new UpdateOperation(with("budget", budget));
+  }
+
+  /** Replaces all groups, or removes them with {@code withNoBudgetGroups}. */
+  public UpdateOperation withBudgetGroups(List<String> budgetGroups) {
+    return new UpdateOperation(with("budgetGroups", budgetGroups));
+  }
+
+  /** Leaves the account without {@code budget}. */
+  public UpdateOperation withNoBudget() {
+    return new UpdateOperation(with("budget", "none"));
+  }
+
+  /** Leaves the account without {@code budgetGroups}. */
+  public UpdateOperation withNoBudgetGroups() {
+    return new UpdateOperation(with("budgetGroups", "none"));
   }
 }
