@@ -15,6 +15,7 @@ export {
   LEG_SOURCES_MAX,
   limitsMoney,
   NAME_BYTES_MAX,
+  TIME_ZONE_NAME,
 } from './account-fields.ts';
 export { parseAccountOperation } from './account-operation-parser.ts';
 export { ACCOUNT_OPERATION_TAG, ACCOUNT_OPERATIONS_MAX, encodeAccountOperations } from './account-operation-writer.ts';

@@ -60,17 +60,21 @@ export const OPEN = command(
     asset: { ...text('Asset, with its number of decimals after a slash, e.g. EUR/2'), demandOption: true },
     min: text('Lowest available balance, e.g. -100.00, or none (default: 0)'),
     max: text('Highest balance, e.g. 5000.00, or none (default: none)'),
+    budget: text('Most to spend in a day, week or month, e.g. day=50.00,timeZone=Asia/Tokyo, or none (default: none)'),
+    'budget-groups': text('Accounts whose budgets also limit it, e.g. family,company, or none (default: none)'),
     metadata: text('A JSON object of at most 1 KiB'),
     ...ANY_WRITE,
     ...CONNECTION,
   },
 ).example('$0 accounts open alice bob --asset EUR/2', '');
 
-export const UPDATE = command('update [account]', 'Change the limits, status or metadata of an account', {
+export const UPDATE = command('update [account]', 'Change the limits, budget, status or metadata of an account', {
   account: ID,
   id: text(POSITIONAL_ALIAS),
   min: text('Lowest available balance, e.g. -100.00, or none'),
   max: text('Highest balance, e.g. 5000.00, or none'),
+  budget: text('The whole new budget, e.g. day=50.00,month=900.00,timeZone=Asia/Tokyo, or none'),
+  'budget-groups': text('All accounts whose budgets also limit it, e.g. family,company, or none'),
   status: text('New status: open, frozen or closed'),
   metadata: text('A JSON object of at most 1 KiB, which replaces the current one'),
   ...WRITE,
@@ -85,7 +89,7 @@ export const CLOSE_PERIOD = command('close-period', 'Decline all further posting
   ...CONNECTION,
 });
 
-export const SHOW = command('show [accounts..]', 'Print accounts and their open holds; exit 1 if one does not exist', {
+export const SHOW = command('show [accounts..]', 'Print accounts, their budgets and their open holds; exit 1 if one does not exist', {
   accounts: IDS,
   id: texts(POSITIONAL_ALIAS),
   ...PAST,

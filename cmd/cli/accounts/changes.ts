@@ -8,6 +8,7 @@ import type { CommandContext } from '../common/context.ts';
 import type { ArgumentsOf } from '../common/declaration.ts';
 import type { CLOSE_PERIOD, OPEN, UPDATE } from './account-commands.ts';
 import { accountIds, either, parseFixedTime, parseLimit, parseMetadata, parseStatus, type TypedAmount } from './arguments.ts';
+import { parseBudgetFlag, parseGroupsFlag } from './budgets.ts';
 import { type AccountsContext, withAccounts } from './connection.ts';
 import { withoutUndefined } from './without-undefined.ts';
 import { parseAnyWrite, receiptJson, runWrite } from './write.ts';
@@ -22,9 +23,12 @@ export async function runOpen(args: ArgumentsOf<typeof OPEN>, context: CommandCo
     throw usageError(`--asset '${escapedLine(asset)}' ${STRAY}`, 'remove them; a file from Windows ends each line with a carriage return');
   const min = limitIn(asset, parseLimit(args.min, { flag: '--min' }));
   const max = limitIn(asset, parseLimit(args.max, { flag: '--max' }));
+  const budgetIn = parseBudgetFlag(args.budget);
+  const budget = budgetIn === null ? null : budgetIn?.(asset);
+  const budgetGroups = parseGroupsFlag(args.budgetGroups);
   const metadata = parseMetadata(args.metadata);
   const common = parseAnyWrite(args, context);
-  const opened = ids.map((id) => withoutUndefined({ id, asset, min, max, metadata }));
+  const opened = ids.map((id) => withoutUndefined({ id, asset, min, max, budget, budgetGroups, metadata }));
   return withAccounts(args, context, async ({ accounts, render, signal, send }) => {
     for (const id of ids.filter(hasStrayCharacters)) render.note(`warning: the id '${id}' ${STRAY}`);
     if (!hasKnownDecimals(asset))
@@ -40,13 +44,16 @@ export async function runUpdate(args: ArgumentsOf<typeof UPDATE>, context: Comma
   const id = either(args.account, args.id, { flag: '--id', what: 'the account id' });
   const min = parseLimit(args.min, { flag: '--min' });
   const max = parseLimit(args.max, { flag: '--max' });
+  const budget = parseBudgetFlag(args.budget);
+  const budgetGroups = parseGroupsFlag(args.budgetGroups);
   const metadata = parseMetadata(args.metadata);
   const status = parseStatus(args.status, '--status');
-  if ([min, max, metadata, status].every((value) => value === undefined))
-    throw usageError('no change was given', 'give at least one of --min, --max, --status and --metadata');
+  if ([min, max, budget, budgetGroups, metadata, status].every((value) => value === undefined))
+    throw usageError('no change was given', 'give at least one of --min, --max, --budget, --budget-groups, --status and --metadata');
   return runWrite(args, context, async ({ assets }) => {
-    const asset = typeof min === 'function' || typeof max === 'function' ? await assets.find([id]) : '';
-    return ['update', { id, min: limitIn(asset, min), max: limitIn(asset, max), status, metadata }];
+    const asset = [min, max, budget].some((limit) => typeof limit === 'function') ? await assets.find([id]) : '';
+    const limits = { min: limitIn(asset, min), max: limitIn(asset, max), budget: budget === null ? null : budget?.(asset) };
+    return ['update', { id, ...limits, budgetGroups, status, metadata }];
   });
 }
 

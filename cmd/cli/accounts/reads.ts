@@ -15,12 +15,14 @@ import { type TimeZone, timeText } from '../../../rpc/formats/time-zone.ts';
 import { jsonText } from '../../../rpc/formats/transaction-json.ts';
 import { CommandError, type ExitCode } from '../../shared/exit.ts';
 import { shellLine } from '../../shared/shell.ts';
+import { stdoutWidth } from '../../shared/terminal-text.ts';
 import type { CommandContext } from '../common/context.ts';
 import type { ArgumentsOf } from '../common/declaration.ts';
 import { maybeReadProgress } from '../common/progress.ts';
 import { HIDDEN } from '../common/transaction-text.ts';
 import type { LIST, SHOW, SHOW_HOLD, TOTALS, TREE } from './account-commands.ts';
 import { accountIds, parsePosition, parseValueDate } from './arguments.ts';
+import { BUDGET_COLUMNS, budgetTables } from './budgets.ts';
 import { type AccountsContext, withAccounts } from './connection.ts';
 import { type Listing, printListing, type TableColumn, tableOf } from './listing.ts';
 import { withReport } from './report.ts';
@@ -140,7 +142,9 @@ async function showCurrent({ accounts, render, signal, timeZone }: AccountsConte
   const holds = rows.flatMap(({ id, asset, holds }) =>
     holds.filter(({ from }) => from === id || !ids.includes(from)).map((hold) => ({ ...hold, asset })),
   );
-  if (render.format === 'table' && holds.length > 0) render.jsonDocument('', () => `\n${tableOf(holds, holdColumns(timeZone))}`);
+  if (render.format !== 'table') return rows;
+  for (const table of budgetTables(rows)) render.jsonDocument('', () => `\n${table}`);
+  if (holds.length > 0) render.jsonDocument('', () => `\n${tableOf(holds, holdColumns(timeZone))}`);
   return rows;
 }
 
@@ -187,7 +191,9 @@ export async function runList(args: ArgumentsOf<typeof LIST>, context: CommandCo
   return withReport(args, context, async (client) => {
     const { accounts, print, progress, signal } = client;
     const options = { prefix: args.prefix, onProgress: progress.onProgress, signal };
-    if (past === undefined) await print(accounts.list(options), { columns: ACCOUNT_COLUMNS, json: (row) => row });
+    // A terminal omits empty columns. In a piped table, they would change the fields that scripts count.
+    const columns = args.output === 'csv' || stdoutWidth() !== undefined ? [...ACCOUNT_COLUMNS, ...BUDGET_COLUMNS] : ACCOUNT_COLUMNS;
+    if (past === undefined) await print(accounts.list(options), { columns, json: (row) => row });
     else await print(accounts.list({ ...options, ...past }), pastBalances(past, client));
   });
 }

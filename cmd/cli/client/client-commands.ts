@@ -12,7 +12,7 @@ const IMPORT_FLAGS = {
       'Commit the rows as transfers, in file order; columns: id, from, to, and amount or units; --no-transfers commits such rows as plain records without asking',
   },
   postings: { type: 'boolean', describe: 'Commit the rows of each id as one transfer; columns: id, date, account, amount, asset' },
-  accounts: { type: 'boolean', describe: 'Open the rows as accounts; columns: id, asset, min, max, metadata' },
+  accounts: { type: 'boolean', describe: 'Open the rows as accounts; columns: id, asset, min, max, budget, budgetGroups, metadata' },
   column: texts('NAME=HEADER: read a column, e.g. amount or direction, from another header, or ignore it if HEADER is empty; repeatable'),
   tag: texts('NAME=HEADER: tag each transaction with the value of a column; repeatable'),
   force: { type: 'boolean', describe: 'Post regardless of limits and frozen accounts, as for history that has already happened' },

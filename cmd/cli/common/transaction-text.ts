@@ -3,6 +3,7 @@
 import type { AccountHoldChange, AccountTransaction, CommittedTransaction } from '@ledgerline/client';
 import { LINKS } from '#model/outcome.js';
 import { decimalText } from '../../../rpc/formats/amounts.ts';
+import { formatBudget, formatGroups } from '../../../rpc/formats/budget-text.ts';
 import { maybeText } from '../../../rpc/formats/bytes-text.ts';
 import { deltaText } from '../../../rpc/formats/delta-json.ts';
 import { type TimeZone, timeText } from '../../../rpc/formats/time-zone.ts';
@@ -131,9 +132,13 @@ export function reversibleRows(transaction: Described): Row[] {
 export function annotationRows(transaction: Described, timeZone?: TimeZone): Row[] {
   const { timestamp, effectiveAt = timestamp, tags = {}, caller, via, changed = [], reversedBy, closedBefore } = transaction;
   const rows: Row[] = [];
-  for (const { id, asset, min, max, status, metadata } of changed) {
+  for (const { id, asset, min, max, budget, budgetGroups, status, metadata } of changed) {
     const [lower, upper] = [min, max].map((limit) => (limit === null ? 'none' : decimalText(limit, asset)));
-    rows.push(['set', [id, ` ${asset}`, ` min ${lower}`, ` max ${upper}`, ` ${status}`, ` ${JSON.stringify(metadata)}`]]);
+    const budgets = [
+      ...(budget === undefined ? [] : [` budget ${formatBudget(budget, asset)}`]),
+      ...(budgetGroups === undefined ? [] : [` budget groups ${formatGroups(budgetGroups)}`]),
+    ];
+    rows.push(['set', [id, ` ${asset}`, ` min ${lower}`, ` max ${upper}`, ...budgets, ` ${status}`, ` ${JSON.stringify(metadata)}`]]);
   }
   for (const link of LINKS)
     for (const { key, offset } of transaction[link] ?? []) rows.push([LINK_LABELS[link], `${keyText(key ?? HIDDEN)} at offset ${offset}`]);

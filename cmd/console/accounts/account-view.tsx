@@ -8,6 +8,7 @@ import { linkTo, type Route } from '../ui/route.ts';
 import { Text } from '../ui/text.tsx';
 import { AccountLink, Amount, HoldLink, Limit, StatusBadge, Time } from '../ui/values.tsx';
 import { BalanceChart } from './balance-chart.tsx';
+import { BudgetCard } from './budget-card.tsx';
 import { type Period, readHistory } from './history.ts';
 import { periodOf, REFRESH_MS, Statement } from './statement.tsx';
 
@@ -38,6 +39,7 @@ export function AccountView({ route }: { readonly route: Route }) {
               <HistoryCard period={periodOf(route, timeZone)} asset={value.asset} />
               <Details account={value} readAt={account.readAt} />
             </div>
+            <BudgetCard account={value} partition={partition} readAt={account.readAt} />
             <Holds route={route} asset={value.asset} />
             <Statement route={route} asset={value.asset} />
           </>

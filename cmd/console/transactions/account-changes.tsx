@@ -4,6 +4,7 @@ import type { ComponentChildren } from 'preact';
 import { getJson, withQuery } from '../api/http.ts';
 import type { AccountChange, List, Transaction } from '../api/ledger.ts';
 import { useResource } from '../api/use-resource.ts';
+import { amountText } from '../ui/format.ts';
 import { Part } from '../ui/page.tsx';
 import { Text, visibleText } from '../ui/text.tsx';
 import { Limit, StatusBadge } from '../ui/values.tsx';
@@ -16,8 +17,17 @@ const SETTINGS: readonly (readonly [string, keyof AccountChange, (change: Accoun
   ['Status', 'status', ({ status }) => <StatusBadge status={status} />],
   ['Minimum', 'min', ({ min, asset }) => <Limit units={min} asset={asset} />],
   ['Maximum', 'max', ({ max, asset }) => <Limit units={max} asset={asset} />],
+  ['Budget', 'budget', budgetText],
+  ['Budget groups', 'budgetGroups', ({ budgetGroups }) => <Text value={budgetGroups?.join(', ') ?? 'None'} />],
   ['Metadata', 'metadata', ({ metadata }) => <Text value={JSON.stringify(metadata)} />],
 ];
+
+function budgetText({ budget, asset }: AccountChange): string {
+  if (budget === undefined) return 'None';
+  const { timeZone, ...amounts } = budget;
+  const limits = Object.entries(amounts).map(([period, units]) => `${amountText(units, asset)} a ${period}`);
+  return `${limits.join(', ')} (${timeZone})`;
+}
 
 /** Empty unless one page covers the range, because otherwise the latest change could be missing. */
 async function earlierChanges(
@@ -45,10 +55,10 @@ export function AccountChanges({ transaction, rowsMax }: { readonly transaction:
 function Update({ before, after }: { readonly before: AccountChange | undefined; readonly after: AccountChange }) {
   const differing = SETTINGS.filter(([, field]) => JSON.stringify(before?.[field]) !== JSON.stringify(after[field]));
   const title = visibleText(after.id);
-  if (before === undefined || differing.length === 0)
-    return (
-      <Part title={`Settings of ${title}`} columns={['Setting', 'After']} rows={SETTINGS.map(([name, , cell]) => [name, cell(after)])} />
-    );
+  if (before === undefined || differing.length === 0) {
+    const rows = SETTINGS.filter(([, field]) => after[field] !== undefined).map(([name, , cell]) => [name, cell(after)]);
+    return <Part title={`Settings of ${title}`} columns={['Setting', 'After']} rows={rows} />;
+  }
   return (
     <Part
       title={`Changes to ${title}`}

@@ -6,38 +6,60 @@ import { ignoring } from '../../shared/assets.ts';
 import type { BadLine, ImportRecord } from '../formats/import-records.ts';
 import type { ImportClient } from '../records/import-client.ts';
 import { RERUN } from '../records/import-sending.ts';
+import { type BudgetSettings, budgetSettingsOf, groupsFirst, hasBudgetSettings } from './account-budgets.ts';
 import { checkProbe, EXPIRED, isScoped } from './grant-probe.ts';
 import { checkedRows, checkRows, orBadLine, type ValidRow } from './row-check.ts';
 import type { RowFile, RowSettings } from './row-file.ts';
 import { checkSize, RowReader, type Tags } from './row-reader.ts';
 import { type CheckedFile, type SenderOptions, withTotals } from './transfer-sending.ts';
 
-/** Accounts per transaction. With ids and metadata of the maximum size, it stays below 512 KiB. */
+/** Accounts per transaction. With ids, groups and metadata of the maximum size, it stays below 768 KiB. */
 const ACCOUNTS_PER_OPEN = 256;
 /** These fields identify an account that Ledgerline printed as JSON, with its limits in the smallest unit. */
 const LISTED_FIELDS = ['heldDebits', 'heldCredits'];
 const LIMIT_FIXES = { 'no-point': ' (limits are decimals, not the smallest unit: write the decimal point)' };
 
 export interface AccountRow extends ValidRow {
-  readonly account: { id: string; asset: string; min: bigint | null; max: bigint | null; metadata?: object | undefined };
+  readonly account: BudgetSettings & { id: string; asset: string; min: bigint | null; max: bigint | null; metadata?: object | undefined };
   readonly tags: Tags | undefined;
 }
 
 /** Throws a `CommandError` if the file cannot be imported. */
 export async function checkAccounts(file: RowFile, settings: RowSettings, client: ImportClient): Promise<CheckedFile> {
-  const check = await checkRows(file, settings.isDryRun ? accountsWithConflicts : accountsOf, client);
+  const groups = new Set<string>();
+  const pass = settings.isDryRun ? accountsWithConflicts : accountsOf;
+  const check = await checkRows(file, (view) => collectingGroups(pass(view), groups), client);
   if (await isScoped(file, client)) for await (const rows of checkedRows(file, accountsOf)) await probeAccounts(rows, file, client.signal);
   const send: CheckedFile['send'] = (onTotals) =>
     withTotals(file, { client, check, onTotals }, async (view, totals) => {
-      for await (const rows of checkedRows(view, accountsOf)) await openAccounts(rows, file, { client, totals, type: settings.type });
+      const open = (rows: readonly AccountRow[]) => openAccounts(rows, file, { client, totals, type: settings.type });
+      // A group must exist before its members, wherever it is in the file.
+      for (const rows of groupsFirst(await rowsWithIds(file, groups))) await open(rows);
+      for await (const rows of checkedRows(view, accountsOf)) await open(rows.filter(({ account }) => !groups.has(account.id)));
     });
   return { check, send };
 }
 
+/** Passes the rows on, and adds the ids of their budget groups to `groups`. */
+async function* collectingGroups(rows: AsyncIterable<readonly (AccountRow | BadLine)[]>, groups: Set<string>) {
+  for await (const items of rows) {
+    for (const item of items) if (item.kind === 'row') for (const id of item.account.budgetGroups ?? []) groups.add(id);
+    yield items;
+  }
+}
+
+async function rowsWithIds(file: RowFile, ids: ReadonlySet<string>): Promise<AccountRow[]> {
+  const found: AccountRow[] = [];
+  if (ids.size === 0) return found;
+  for await (const rows of checkedRows(file, accountsOf)) for (const row of rows) if (ids.has(row.account.id)) found.push(row);
+  return found;
+}
+
 async function* accountsOf(file: RowFile): AsyncGenerator<readonly (AccountRow | BadLine)[]> {
   const reader = new RowReader({ ...file, columns: new Map([...file.columns, ['id', file.keyFields[0]]]) });
+  const zones = new Set<string>();
   for await (const items of file.records())
-    yield items.map((item) => (item.kind === 'bad' ? item : orBadLine(item, (record) => accountOf(record, reader))));
+    yield items.map((item) => (item.kind === 'bad' ? item : orBadLine(item, (record) => accountOf(record, reader, zones))));
 }
 
 /** Only another asset predicts a decline: an account with other limits may have been opened like the row. */
@@ -53,7 +75,7 @@ async function* accountsWithConflicts(file: RowFile): AsyncGenerator<readonly (A
   }
 }
 
-function accountOf(record: ImportRecord, reader: RowReader): AccountRow {
+function accountOf(record: ImportRecord, reader: RowReader, zones: Set<string>): AccountRow {
   const id = reader.account(record, 'id');
   const asset = checkSize(reader.text(record, 'asset').trim(), { what: "'asset'", bytesMax: ASSET_BYTES_MAX });
   const fields: Readonly<Record<string, unknown>> = Object(record.value);
@@ -77,7 +99,10 @@ function accountOf(record: ImportRecord, reader: RowReader): AccountRow {
   if (fields.status === 'frozen' || fields.status === 'closed') losses.push('frozen and closed accounts are imported with the status open');
   if (isListed && fields.heldDebits !== '0') losses.push('holds are not imported, so the money that they reserve becomes available');
   if ('final' in fields && !('min' in fields)) losses.push('a list of past balances has no limits, so the accounts get the default ones');
-  return { kind: 'row', line: record.line, losses, account: { id, asset, min, max, metadata }, tags: reader.tags([record]) };
+  if (isListed && Object.values(fields.budgetUsed ?? {}).some((used) => used !== '0'))
+    losses.push('what is used of a budget is not imported, so its current period starts at zero');
+  const account = { id, asset, min, max, ...budgetSettingsOf(record, reader, { id, asset, isListed, zones }), metadata };
+  return { kind: 'row', line: record.line, losses, account, tags: reader.tags([record]) };
 }
 
 /** Throws a `CommandError` if the caller's grant does not allow it to open the missing accounts. It opens none. */
@@ -101,7 +126,8 @@ export async function openAccounts(rows: readonly AccountRow[], file: RowFile, o
     options.totals.submitted += page.length;
     for (const [position, row] of page.entries()) {
       const found = existing[position];
-      const isSame = (['asset', 'min', 'max'] as const).every((name) => found?.[name] === row.account[name]);
+      const isSame =
+        (['asset', 'min', 'max'] as const).every((name) => found?.[name] === row.account[name]) && hasBudgetSettings(found, row.account);
       // An account that differs now may have been opened like the row. It is sent alone, since a decline is atomic.
       const batch = found === undefined ? JSON.stringify(row.tags ?? {}) : position;
       if (isSame || ids.indexOf(row.account.id) < position) options.totals.duplicates++;
@@ -112,17 +138,21 @@ export async function openAccounts(rows: readonly AccountRow[], file: RowFile, o
   }
 }
 
-async function openBatch(rows: readonly AccountRow[], { accounts }: RowFile, { client, totals, type }: SenderOptions): Promise<void> {
+async function openBatch(rows: readonly AccountRow[], file: RowFile, options: SenderOptions): Promise<void> {
+  const { client, totals, type } = options;
   const [first] = rows;
   client.writes.record(() => RERUN);
   try {
     const list = rows.map(({ account }) => account);
-    const { created = list } = await accounts.open(list, { type, tags: first?.tags, signal: client.signal });
+    const { created = list } = await file.accounts.open(list, { type, tags: first?.tags, signal: client.signal });
     totals.committed += created.length;
     if (created.length > 0) client.writes.markPartial();
     totals.duplicates += rows.length - created.length;
   } catch (error) {
-    if (first === undefined || rows.length > 1 || !LedgerlineError.is(error) || error.code !== 'DECLINED') throw error;
-    totals.declined.push({ line: first.line, id: first.account.id, reason: error.reason, account: error.account });
+    if (first === undefined || !LedgerlineError.is(error) || error.code !== 'DECLINED') throw error;
+    if (rows.length === 1) totals.declined.push({ line: first.line, id: first.account.id, reason: error.reason, account: error.account });
+    else if (rows.every(({ account }) => account.budgetGroups === undefined)) throw error;
+    // One missing group declines the whole batch.
+    else for (const row of rows) await openBatch([row], file, options);
   }
 }

@@ -23,7 +23,7 @@ import type { DecimalSeparator } from './written-amounts.ts';
  * transfers that an earlier release imported must give the same requests.
  */
 const COLUMNS = {
-  accounts: { required: ['asset'], amounts: [], optional: ['min', 'max', 'metadata'], mapped: ['tags'] },
+  accounts: { required: ['asset'], amounts: [], optional: ['min', 'max', 'budget', 'budgetGroups', 'metadata'], mapped: ['tags'] },
   transfers: {
     required: ['from', 'to'],
     amounts: ['amount', 'units'],

@@ -18,6 +18,7 @@ import { accessibilityViolations, openBrowser, shows, TRANSIENT_FAILURE } from '
 import { startGateway } from '../../support/gateway.ts';
 import { needs } from '../../support/prerequisites.ts';
 import { Cleanups, commandInProcess, exitOf, firstLine, MAIN, READY_MS, temporaryDirectory, until } from '../../support/processes.ts';
+import { zoneAtNoon } from '../../support/zone-at-noon.ts';
 import { fillSampleBooks, fillSampleCards, fillSampleLedger, type Post, poster } from './sample-ledger.ts';
 
 const MANY_ACCOUNTS = Number(process.env.LEDGERLINE_CONSOLE_ACCOUNTS ?? 20_000);
@@ -805,6 +806,23 @@ describe('the console', { skip: needs('Chromium', 'curl') }, () => {
     await accounts.transfer({ key: 'shared', legs: shared, tags: { payers: 'two' } });
     await open('?q=payers:two');
     await shows(rowsOf('Transactions').locator('td:nth-child(n+6)'), ['payer → payee and 1 more leg', '10.00 NOK']);
+  });
+
+  test('an account shows what is used and left of its budget, and an update shows the change', async () => {
+    const [accounts, timeZone] = [ledger.accounts({ partition: 3 }), zoneAtNoon()];
+    await accounts.open([
+      ...['household', 'grocer'].map((id) => ({ id, asset: 'DKK/2' })),
+      { id: 'allowance', asset: 'DKK/2', min: null, budget: { day: 100n, month: 900n, timeZone }, budgetGroups: ['household'] },
+    ]);
+    await accounts.transfer({ key: 'groceries', from: 'allowance', to: 'grocer', amount: 80n });
+    const { offset } = await accounts.update({ key: 'cut-allowance', id: 'allowance', budget: { day: 50n, month: 900n, timeZone } });
+    await open('accounts/allowance?partition=3');
+    await shows(rowsOf('Budget'), ['Today 0.50 DKK 0.80 DKK 0.00 DKK', 'This month 9.00 DKK 0.80 DKK 8.20 DKK']);
+    assert.deepEqual(await accessibilityViolations(page), []);
+    await page.getByRole('link', { name: 'household' }).click();
+    await heading('household').waitFor();
+    await open(`transactions/${offset}?partition=3`);
+    await shows(rowsOf('Changes to allowance'), [`Budget 1.00 a day, 9.00 a month (${timeZone}) 0.50 a day, 9.00 a month (${timeZone})`]);
   });
 
   test('a gateway with tokens asks for one, and the console recovers after the gateway restarts', async (t) => {

@@ -53,7 +53,7 @@ test('list and tree write CSV that contains no formula', async (context) => {
   const { out } = await openBooks(context);
   assert.equal(
     await out('accounts list --prefix = -o csv'),
-    csv('id,asset,balance,available,min,max,status', "'=1+1,EUR/2,0.00,0.00,0.00,none,open"),
+    csv('id,asset,balance,available,min,max,status,budget,budgetGroups', "'=1+1,EUR/2,0.00,0.00,0.00,none,open,,"),
   );
   assert.equal(
     await out('accounts tree --prefix costs:r -o csv'),

@@ -1,0 +1,99 @@
+// Budgets in the commands: their flags, what `show` and `list` print, and a round trip through `import --accounts`.
+import assert from 'node:assert/strict';
+import { type TestContext, test } from 'node:test';
+import { zoneAtNoon } from '../../../../support/zone-at-noon.ts';
+import { runImporter } from '../../import/books/run-importer.ts';
+import { openBank } from './bank.ts';
+
+type Bank = Awaited<ReturnType<typeof openBank>>;
+const timeZone = zoneAtNoon();
+
+async function settingsOf({ accounts }: Bank) {
+  const settings = [];
+  for await (const { id, budget, budgetGroups } of accounts.list()) settings.push({ id, budget, budgetGroups });
+  return JSON.parse(JSON.stringify(settings));
+}
+
+/** Each account sorts before its groups. The card has spent 0.80. */
+async function openFamily(context: TestContext): Promise<Bank> {
+  const bank = await openBank(context);
+  await bank.out('accounts open z,org --asset EUR/2 --budget week=0');
+  await bank.out(`accounts open family --asset EUR/2 --budget month=9.00,timeZone=${timeZone} --budget-groups ["z,org"]`);
+  await bank.out(
+    `accounts open card --asset EUR/2 --min none --budget day=1.00,week=3.00,timeZone=${timeZone} --budget-groups family,fees`,
+  );
+  await bank.accounts.transfer({ key: 'lunch', from: 'card', to: 'shop', amount: 80n });
+  return bank;
+}
+
+test('show prints what is used and left, and an update replaces or removes each setting', async (context) => {
+  const { out, json, run } = await openFamily(context);
+  const tables = async () => (await out('accounts show card')).trimEnd().replace(/ +/g, ' ').split('\n').slice(2);
+  const [header, groups] = ['ACCOUNT PERIOD BUDGET USED LEFT TIME ZONE', ['', 'ACCOUNT BUDGET GROUPS', 'card family,fees']];
+  assert.deepEqual(await tables(), ['', header, `card day 1.00 0.80 0.20 ${timeZone}`, `card week 3.00 0.80 2.20 ${timeZone}`, ...groups]);
+  assert.deepEqual((await json('accounts show family'))[0].budgetUsed, { month: '80' });
+  assert.match((await run('transfer --key dinner --from card --to shop --amount 0.21')).err, /BUDGET_EXCEEDED/);
+
+  await out(`accounts update card --key lower --budget day=0.50,timeZone=${timeZone}`);
+  assert.deepEqual(await tables(), ['', header, `card day 0.50 0.80 0.00 ${timeZone}`, ...groups]);
+  assert.match(await out('accounts transaction lower'), /budget day=0\.50,timeZone=\S+ budget groups family,fees/);
+  await out('accounts update card --key no-budget --budget none');
+  assert.deepEqual(await tables(), groups);
+  await out('accounts update card --key no-groups --budget-groups none');
+  assert.deepEqual(await tables(), []);
+});
+
+test('a malformed budget or list of groups is a usage error', async (context) => {
+  await (await openBank(context)).assertRefused('accounts update alice --key k', [
+    ['--budget 5.00', /has '5.00' instead of day, week, month or timeZone/],
+    ['--budget day=1,50', /has '50' instead of/],
+    ['--budget day=', /has no text for day/],
+    ['--budget day=100', /needs a decimal point/],
+    ['--budget day=-1.00', /is negative/],
+    ['--budget day=1.00,day=2.00', /has day twice/],
+    ['--budget timeZone=UTC', /has no amount/],
+    ['--budget day=1.00,timeZone=Mars/Olympus', /'Mars\/Olympus', which is not recognized/],
+    ['--budget day=1.00,timeZone=+01:00', /is not an IANA name/],
+    ['--budget-groups shop,', /is not a list of account ids/],
+    ['--budget-groups shop,shop', /has an account twice/],
+    ['--budget-groups a,b,c,d,e', /has more than 4 accounts/],
+  ]);
+});
+
+for (const format of ['csv', 'json', 'ndjson']) {
+  test(`both settings survive a list in ${format} and its import, which can be repeated`, async (context) => {
+    const [source, copy] = [await openFamily(context), await openBank(context)];
+    const list = await source.out(`accounts list -o ${format}`);
+    const { committed, declined, notes } = await runImporter(copy.testing.ledger, '--accounts', list);
+    assert.deepEqual([committed, declined, await settingsOf(copy)], [3, [], await settingsOf(source)]);
+    assert.equal(/what is used of a budget is not imported/.test(notes), format !== 'csv');
+    const offset = await copy.offset();
+    assert.deepEqual([(await runImporter(copy.testing.ledger, '--accounts', list)).duplicates, await copy.offset()], [7, offset]);
+  });
+}
+
+test('an import declines only the rows with another budget, a missing group or a cycle of groups', async (context) => {
+  const { testing, accounts } = await openBank(context);
+  const rows = ['alice,EUR/2,day=1.00,', 'lost,EUR/2,,absent', 'a,EUR/2,,b', 'b,EUR/2,,a', 'fine,EUR/2,none,shop'];
+  const { declined } = await runImporter(testing.ledger, '--accounts', ['id,asset,budget,budgetGroups', ...rows].join('\n'));
+  assert.deepEqual(declined.map(({ id, reason }) => `${id} ${reason}`).sort(), [
+    'a UNKNOWN_ACCOUNT',
+    'alice ACCOUNT_EXISTS',
+    'b UNKNOWN_ACCOUNT',
+    'lost UNKNOWN_ACCOUNT',
+  ]);
+  assert.deepEqual((await accounts.get('fine'))?.budgetGroups, ['shop']);
+});
+
+test('an import sends nothing if a budget is malformed, unless its column is turned off', async (context) => {
+  const { testing, accounts } = await openBank(context);
+  for (const [row, message] of [
+    ['{"id": "x", "asset": "EUR/2", "budget": {"day": "100"}}', /day=100, which needs a decimal point/],
+    ['{"id": "x", "asset": "EUR/2", "budget": {"day": null, "week": "1.00"}}', /has no text for day/],
+    ['{"id": "x", "asset": "EUR/2", "budgetGroups": ["x"]}', /has the account itself/],
+    ['{"id": "x", "asset": "EUR/2", "budget": 5000}', /--column budget=/],
+  ] as const)
+    await assert.rejects(runImporter(testing.ledger, '--accounts', row), { code: 'BAD_LINE', message });
+  assert.equal(await accounts.get('x'), undefined);
+  assert.equal((await runImporter(testing.ledger, '--accounts --column budget=', 'id,asset,budget\nx,EUR/2,5000')).committed, 1);
+});
