@@ -5,9 +5,9 @@ import { json } from 'node:stream/consumers';
 import { LedgerlineError } from '@ledgerline/client';
 import { z } from 'zod';
 import { connect } from './payment-service/connect.ts';
-import { adjust, authorise, cancel, chargeBack, clear, close, refund } from './recipes/card-authorisation.ts';
+import { adjust, authorise, cancel, chargeBack, clear, close, refund, setDailyLimit } from './recipes/card-authorisation.ts';
 
-/** The `keyPrefix` of a scoped service, whose grant also needs `manage` on `suspense`. */
+/** The `keyPrefix` of a scoped service, whose grant also needs `manage` on `network:other` and `suspense`. */
 const prefix = process.env.KEY_PREFIX ?? '';
 const ledger = await connect();
 const accounts = ledger.accounts();
@@ -20,7 +20,8 @@ const debit = z.strictObject({ id, user: id, amount });
 const at = z.iso.datetime().transform((text) => new Date(text));
 
 const routes = new Map<string | undefined, (body: unknown) => Promise<unknown>>([
-  ['/authorise', (body) => authorise(accounts, debit.extend({ at, dailyLimit: amount, allowsPartial: z.boolean() }).parse(body), prefix)],
+  ['/authorise', (body) => authorise(accounts, debit.extend({ at, allowsPartial: z.boolean() }).parse(body), prefix)],
+  ['/setDailyLimit', (body) => setDailyLimit(accounts, debit.parse(body), prefix).then(() => 'ok')],
   ['/adjust', (body) => adjust(accounts, z.strictObject({ id, hold: id, by: signed.transform(BigInt) }).parse(body), prefix)],
   ['/cancel', (body) => cancel(ledger, z.strictObject({ hold: id }).parse(body).hold, prefix)],
   ['/clear', (body) => clear(accounts, debit.extend({ hold: id, isLast: z.boolean() }).parse(body), prefix)],

@@ -19,7 +19,6 @@ import * as refunds from '../../client-sdk/examples/recipes/partial-refund.ts';
 import * as migration from '../../client-sdk/examples/recipes/postgres-migration.ts';
 import { expectedAtBank, owedToCustomers, reconcile } from '../../client-sdk/examples/recipes/reconciliation.ts';
 import { purchase, refundPurchase } from '../../client-sdk/examples/recipes/several-wallets.ts';
-import * as metered from '../../client-sdk/examples/recipes/spending-limits.ts';
 import * as wallets from '../../client-sdk/examples/recipes/wallet-top-up.ts';
 import { readPage } from './page.ts';
 import type { CleanupScope } from './processes.ts';
@@ -85,11 +84,6 @@ export function documentedRights(): Map<string, Record<string, string[]>> {
   return pages;
 }
 
-export const LIMITS: readonly metered.Limit[] = [
-  { owner: 'alice', period: 'day', amount: 10_00n },
-  { owner: 'family', period: 'month', amount: 100_00n },
-];
-
 export const SCENARIOS: Readonly<Record<string, Scenario>> = {
   // This page names the partitions 1 and 2, so it comes first.
   'between-partitions.md': {
@@ -117,22 +111,18 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
     setUp: funded({ 'wallets:alice': 100_00n, 'network:other': 0n }),
     run: async (ledger, _scope, prefix) => {
       const [accounts, user, at] = [ledger.accounts(), 'alice', new Date('2026-02-02T09:00Z')];
-      const approved = await cards.authorise(
-        accounts,
-        { id: 'a1', user, amount: 90_00n, at, dailyLimit: 80_00n, allowsPartial: true },
-        prefix,
-      );
+      await cards.setDailyLimit(accounts, { id: 'l1', user, amount: 80_00n }, prefix);
+      const approved = await cards.authorise(accounts, { id: 'a1', user, amount: 90_00n, at, allowsPartial: true }, prefix);
       await cards.adjust(accounts, { id: 'i1', hold: 'a1', by: -30_00n }, prefix);
       await cards.cancel(ledger, 'a1', prefix);
       await cards.clear(accounts, { id: 'c1', user, hold: 'a1', amount: 55_00n, isLast: true }, prefix);
       await cards.refund(ledger, { id: 'r1', user, clearing: 'c1', amount: 5_00n }, prefix);
       await cards.chargeBack(accounts, { id: 'b1', user, amount: 50_00n }, prefix);
       await cards.close(ledger, { id: 'x1', user }, prefix);
-      const later = { id: 'a2', user, amount: 1_00n, at: new Date('2026-02-10'), dailyLimit: 90_00n, allowsPartial: false };
-      await cards.authorise(accounts, later, prefix);
+      await cards.authorise(accounts, { id: 'a2', user, amount: 1_00n, at, allowsPartial: false }, prefix);
       return approved;
     },
-    resultOf: ([, , , , authorised]) => BigInt(authorised.holds[0].amount),
+    resultOf: ([, authorised]) => BigInt(authorised.holds[0].amount),
   },
   'marketplace-checkout.md': {
     setUp: funded({ 'wallets:alice': 100_00n, 'sellers:ann': 0n, tax: 0n, fees: 0n }),
@@ -175,22 +165,6 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
       await delayed.sell(ledger, sale, prefix);
       await delayed.payOut(ledger.accounts(), { id: 'o1', seller: 'ann' }, prefix);
       await delayed.refundSale(ledger, { id: 'r1', sale: 's1' }, prefix);
-    },
-  },
-  'spending-limits.md': {
-    setUp: async (accounts) => {
-      await funded({ 'wallets:alice': 100_00n, shop: 0n })(accounts);
-      await metered.openMeters(accounts, LIMITS);
-    },
-    run: async (ledger, _scope, prefix) => {
-      const payment = { from: 'wallets:alice', to: 'shop', at: new Date(RUN_AT), limits: LIMITS };
-      return [
-        await metered.payMetered(ledger, { ...payment, id: 'p1', amount: 6_00n }, prefix),
-        await metered.payMetered(ledger, { ...payment, id: 'p2', amount: 5_00n }, prefix),
-        await metered.payMetered(ledger, { ...payment, id: 'p3', amount: 4_00n, holdUntil: new Date('2026-02-09T12:00Z') }, prefix),
-        await metered.captureMetered(ledger.accounts(), { id: 'c1', payment: 'p3', amount: 1_00n }, prefix),
-        await metered.refundMetered(ledger.accounts(), { id: 'r1', payment: 'p1', amount: 2_00n }, prefix),
-      ];
     },
   },
   'escrow.md': {

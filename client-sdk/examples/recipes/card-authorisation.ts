@@ -1,29 +1,32 @@
 // The code of docs/recipes/card-authorisation.md: one function for each message of a card network.
-import { hash } from 'node:crypto';
 import { type Accounts, type Ledgerline, LedgerlineError } from '@ledgerline/client';
 import { ignoreRepeat } from './repeated-step.ts';
 
 const DAY_MS = 24 * 3_600_000;
 const HOLD_DAYS = 7;
-/** The holds of a day have all expired when its account is used again. */
-const DAY_ACCOUNTS = HOLD_DAYS + 1;
 
 /** `id` identifies one message of the network, and `hold` is the `id` of an authorisation. */
 type Debit = { readonly id: string; readonly user: string; readonly amount: bigint };
-type Authorisation = Debit & { readonly at: Date; readonly dailyLimit: bigint; readonly allowsPartial: boolean };
+type Authorisation = Debit & { readonly at: Date; readonly allowsPartial: boolean };
 type Clearing = Debit & { readonly hold: string; readonly isLast: boolean };
 /** `clearing` is the `id` of a clearing. */
 type Refund = Debit & { readonly clearing: string };
 
+/** Limits what the wallet spends in a day. `id` identifies one change, which keeps what is used today. */
+export async function setDailyLimit(accounts: Accounts, { id, user, amount }: Debit, prefix = '') {
+  const budget = { day: amount, timeZone: 'UTC' };
+  await accounts.update({ key: `${prefix}daily-limit:${id}`, id: `wallets:${user}`, budget }).catch(ignoreRepeat);
+}
+
 /** Returns the approved amount, or the reason for the decline. `at` is the time in the network's message. */
 export async function authorise(accounts: Accounts, request: Authorisation, prefix = '') {
   const { id, user, amount, at, allowsPartial } = request;
-  const to = await dayAccount(accounts, request, prefix);
+  const key = `${prefix}authorise:${id}`;
   const expiresAt = new Date(at.getTime() + HOLD_DAYS * DAY_MS);
-  const hold = { id: prefix + id, from: `wallets:${user}`, to, amount, expiresAt };
+  const hold = { key, id: prefix + id, from: `wallets:${user}`, amount, expiresAt, upTo: allowsPartial };
+  const place = (to: string) => accounts.hold({ ...hold, to }).catch(ignoreRepeat);
   try {
-    const key = `${prefix}authorise:${id}`;
-    const receipt = await accounts.hold({ key, ...hold, upTo: allowsPartial }).catch(ignoreRepeat);
+    const receipt = await place('network:other').catch((error) => repeatEarlierHold(error, request, place));
     const { holds } = receipt ?? (await accounts.transaction(key)) ?? {};
     if (holds?.[0] === undefined) throw new Error(`the authorisation ${id} is no longer retained`);
     return holds[0].amount;
@@ -32,36 +35,21 @@ export async function authorise(accounts: Accounts, request: Authorisation, pref
   }
 }
 
-/** Returns the account whose `max` limits the day of `at`. The first authorisation of the day resets it. */
-async function dayAccount(accounts: Accounts, { user, at, dailyLimit }: Authorisation, prefix: string) {
-  const [date, day] = [at.toISOString().slice(0, 10), Math.floor(at.getTime() / DAY_MS)];
-  const id = `network:${user}:${day % DAY_ACCOUNTS}`;
-  const [legacy, existing] = await accounts.get([`network:${user}:${date}`, id]);
-  // A day that already has an account of its own keeps it, with its limit.
-  if (legacy !== undefined) return legacy.id;
-  if (existing === undefined) {
-    const ids = Array.from({ length: DAY_ACCOUNTS }, (_, number) => `network:${user}:${number}`);
-    await tryReset(accounts.open(ids.map((id) => ({ id, asset: 'EUR/2', max: dailyLimit }))));
+/**
+ * Up to version 0.8.0, this recipe placed the hold on an account for the day. Repeating that request returns its result,
+ * and cannot place a hold, because the key is used.
+ */
+async function repeatEarlierHold<T>(error: unknown, { user, at }: Authorisation, place: (to: string) => Promise<T>) {
+  let last = error;
+  for (const day of [Math.floor(at.getTime() / DAY_MS) % 8, at.toISOString().slice(0, 10)]) {
+    if (!LedgerlineError.is(last) || last.code !== 'KEY_REUSED' || last.duplicate) break;
+    try {
+      return await place(`network:${user}:${day}`);
+    } catch (next) {
+      last = next;
+    }
   }
-  const account = existing ?? (await accounts.get(id));
-  if (account === undefined || String(account.metadata.date ?? '') >= date) return id;
-  // The keys allow one reset for each day. `commitBefore` keeps a delayed message from resetting a later day.
-  const name = hash('sha256', `${user}:${date}`).slice(0, 32);
-  const commitBefore = new Date((day + HOLD_DAYS) * DAY_MS);
-  const sweep = { from: id, to: 'network:other', amount: account.balance };
-  if (sweep.amount > 0n) await tryReset(accounts.transfer({ key: `${prefix}sweep:${name}`, ...sweep, commitBefore }));
-  const limit = account.max === dailyLimit ? {} : { max: dailyLimit };
-  await tryReset(accounts.update({ key: `${prefix}day:${name}`, id, ...limit, metadata: { date }, commitBefore }));
-  return id;
-}
-
-/** A concurrent message may have done this step with other values. A declined sweep only leaves less to spend. */
-async function tryReset(step: Promise<unknown>) {
-  try {
-    await step;
-  } catch (error) {
-    if (!LedgerlineError.is(error) || !['DECLINED', 'KEY_REUSED', 'TOO_LATE'].includes(error.code)) throw error;
-  }
+  throw last;
 }
 
 /** An incremental authorisation, or with a negative `by` a partial reversal. */
@@ -119,7 +107,7 @@ async function reverseClearing(ledger: Ledgerline, key: string, { user, amount, 
       const { from, to } = found.legs[0];
       if (from !== `wallets:${user}`) return 'OTHER_PAYER';
       const refunding = ledger.begin({ type: 'card-refund.v1', key });
-      // The reversal debits the day's account, which may count another day by now. This keeps its balance unchanged.
+      // Up to version 0.8.0, a clearing credited an account for the day, whose balance may have been swept since.
       if (to !== 'network:other') refunding.transfer({ from: 'network:other', to, amount, force: true });
       await refunding.reverse({ of, amount, force: true }).commit().catch(ignoreRepeat);
       return 'ok';

@@ -69,7 +69,7 @@ class Card {
   /** Returns the id of the hold, and the approved amount, which is 0 after a decline. */
   async authorise(amount: number, { id = this.newId(), ageDays = 0 } = {}): Promise<[string, number]> {
     const at = new Date(Date.now() - ageDays * DAY_MS);
-    const approved = Number(await send('authorise', { id, user: this.user, amount, at, dailyLimit: DAILY_LIMIT, allowsPartial: true }));
+    const approved = Number(await send('authorise', { id, user: this.user, amount, at, allowsPartial: true }));
     if (approved > 0) this.#hold(id, approved);
     return [id, approved || 0];
   }
@@ -167,6 +167,7 @@ async function cardholders(): Promise<void> {
     const amount = 60_00 + ((number * 37_01) % 150_00);
     await operate(() => accounts.open({ id: card.account, asset: 'EUR/2' }));
     await operate(() => accounts.transfer({ key: `fund:${card.user}`, from: 'card-funding', to: card.account, amount }));
+    await send('setDailyLimit', { id: card.newId(), user: card.user, amount: DAILY_LIMIT });
     record({ kind: 'funded', account: card.account, amount });
     await (number % 3 === 1 ? spendAndClose(card) : payUntilFrozen(card));
   }

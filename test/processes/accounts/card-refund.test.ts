@@ -21,7 +21,7 @@ for (const role of ['admin', 'scoped'] as const) {
         return (await read.catch((error) => error.code)) === 'COMPACTED';
       });
     const debit = { id: 'shoes', user: 'alice', amount: 30_00n };
-    await authorise(ledger.accounts(), { ...debit, at: new Date(), dailyLimit: 80_00n, allowsPartial: false }, PREFIX);
+    await authorise(ledger.accounts(), { ...debit, at: new Date(), allowsPartial: false }, PREFIX);
     await clear(ledger.accounts(), { ...debit, hold: 'shoes', isLast: true }, PREFIX);
     const refunded = (id: string, amount: bigint) => refund(ledger, { id, user: 'alice', amount, clearing: 'shoes' }, PREFIX);
     const all = async () => [await refunded('early', 10_00n), await refunded('excess', 21_00n)];

@@ -1,15 +1,14 @@
-// Runs the recipes for spending limits and escrow with concurrent callers, and kills the leader while they pay.
+// Runs the recipe for escrow with concurrent callers, and kills the leader while they pay.
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { Ledgerline, LedgerlineError } from '@ledgerline/client';
 import { fundOrder, payFromOrder, refundOrder } from '../../../client-sdk/examples/recipes/escrow.ts';
-import { type Limit, openMeters, payMetered } from '../../../client-sdk/examples/recipes/spending-limits.ts';
 import { leaderOf, startCluster } from '../../support/processes.ts';
 import { funded } from '../../support/recipe-scenarios.ts';
 
 const USERS = ['ann', 'ben', 'cat', 'dan'];
 const [CALLERS, CALLS] = [16, 20];
-/** The leader is killed after this many calls, when no limit and no order is exhausted yet. */
+/** The leader is killed after this many calls, when no order is exhausted yet. */
 const CALLS_BEFORE_KILL = 40;
 
 type Call = (ledger: Ledgerline, call: { id: string; user: string }) => Promise<unknown>;
@@ -41,31 +40,6 @@ async function callThroughKill(context: TestContext, setUp: (ledger: Ledgerline)
 }
 
 const wallets = (amount: bigint) => Object.fromEntries(USERS.map((user) => [`wallets:${user}`, amount]));
-
-test('spending limits are exact through a leader kill', async (context) => {
-  const limitsOf = (owner: string): Limit[] => [
-    { owner, period: 'day', amount: 30n },
-    { owner: 'group', period: 'day', amount: 100n },
-  ];
-  const setUp = async (ledger: Ledgerline) => {
-    await funded({ ...wallets(1000n), shop: 0n })(ledger.accounts());
-    for (const user of USERS) await openMeters(ledger.accounts(), limitsOf(user));
-  };
-  const { ledger, successes } = await callThroughKill(context, setUp, (ledger, { id, user }) => {
-    const pay = () => payMetered(ledger, { id, from: `wallets:${user}`, to: 'shop', amount: 1n, at: new Date(), limits: limitsOf(user) });
-    return pay().catch((error) => (error.code === 'TOO_LATE' ? pay() : Promise.reject(error)));
-  });
-  // The test can run across midnight. It has enough calls to exhaust one of the two days.
-  const [byDay, byUser] = [new Map<string, number>(), new Map<string, number>()];
-  for await (const { timestamp, counterparty, amount } of ledger.accounts().statement('shop')) {
-    const day = new Date(timestamp).toISOString().slice(0, 10);
-    byDay.set(day, (byDay.get(day) ?? 0) + Number(amount));
-    byUser.set(day + counterparty, (byUser.get(day + counterparty) ?? 0) + Number(amount));
-  }
-  assert.equal(Math.max(...byDay.values()), 100);
-  assert.ok(Math.max(...byUser.values()) <= 30, `${[...byUser]}`);
-  assert.equal((await ledger.accounts().get('shop'))?.balance, BigInt(successes));
-});
 
 test('each order in escrow pays exactly its own money through a leader kill', async (context) => {
   const setUp = async (ledger: Ledgerline) => {

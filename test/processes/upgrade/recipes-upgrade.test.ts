@@ -4,12 +4,11 @@ import { test } from 'node:test';
 import { Ledgerline } from '@ledgerline/client';
 import { memoryLedger } from '@ledgerline/client/testing';
 import * as service from '../../../client-sdk/examples/payment-service/payments.ts';
-import * as cards from '../../../client-sdk/examples/recipes/card-authorisation.ts';
 import * as marketplace from '../../../client-sdk/examples/recipes/marketplace-checkout.ts';
 import * as refunds from '../../../client-sdk/examples/recipes/partial-refund.ts';
 import { legacyExample } from '../../support/legacy-recipes.ts';
 import { commandInProcess, commandsOf, startCluster, until } from '../../support/processes.ts';
-import { funded, RUN_AT } from '../../support/recipe-scenarios.ts';
+import { funded } from '../../support/recipe-scenarios.ts';
 import { runImporter } from '../../unit/cmd/import/books/run-importer.ts';
 
 const FUNDS = { 'wallets:alice': 1000_00n, 'sellers:ann': 0n, tax: 0n, fees: 100_00n, alice: 100_00n, shop: 100_00n };
@@ -30,27 +29,6 @@ test('a retry of a checkout, payment or refund is refused, and moves no money', 
   const offset = await ledger.committedOffset();
   for (const call of callsOf(marketplace, refunds)) await assert.rejects(call, { code: 'KEY_REUSED' });
   assert.equal(await ledger.committedOffset(), offset);
-});
-
-test("a card keeps the day's limit, its holds and the results of its messages", async () => {
-  await using testing = await memoryLedger({ startTime: RUN_AT });
-  const accounts = testing.ledger.accounts();
-  await funded({ 'wallets:alice': 500_00n, 'network:other': 0n })(accounts);
-  const message = { user: 'alice', amount: 20_00n, at: new Date(RUN_AT), dailyLimit: 80_00n, allowsPartial: true };
-  for (const { authorise, clear } of [await legacyExample<typeof cards>('recipes/card-authorisation'), cards]) {
-    for (const id of ['a1', 'a2', 'a3']) assert.equal(await authorise(accounts, { id, ...message }), 20_00n);
-    assert.equal(await clear(accounts, { id: 'c1', hold: 'a1', ...message, isLast: true }), 'ok');
-  }
-  const most = (id: string, at = message.at) => cards.authorise(accounts, { id, ...message, at, amount: 100_00n });
-  assert.equal(await cards.adjust(accounts, { id: 'i1', hold: 'a2', by: 5_00n }), 'ok');
-  assert.deepEqual([await most('a4'), await cards.cancel(testing.ledger, 'a3'), await most('a5')], [15_00n, 'ok', 20_00n]);
-  await testing.clock.advance(86_400_000);
-  assert.equal(await cards.clear(accounts, { id: 'c2', hold: 'a2', ...message, isLast: true }), 'ok');
-  assert.equal(await most('a6', new Date(testing.clock.now())), 80_00n);
-  const wallet = await accounts.get('wallets:alice');
-  assert.deepEqual([wallet?.balance, wallet?.heldDebits], [460_00n, 115_00n]);
-  assert.equal(await cards.refund(testing.ledger, { id: 'r1', user: 'alice', clearing: 'c1', amount: 20_00n }), 'ok');
-  assert.deepEqual([(await accounts.get('wallets:alice'))?.balance, await most('a7')], [480_00n, 5_00n]);
 });
 
 test('the example service repeats its results, captures an earlier hold, and refuses a refunded payment', async () => {
@@ -96,17 +74,6 @@ test('an import warns that the markers are lost, and they can be recreated', asy
     .release({ hold: id })
     .commit();
   assert.equal(await marketplace.checkout(copy.ledger, 't4', order('o1')), 'already paid');
-});
-
-test("a writer can authorise a card, but only an admin can change the card's limit", async () => {
-  await using testing = await memoryLedger({ startTime: RUN_AT });
-  await using writer = await Ledgerline.connect(testing.url, { onBehalfOf: { name: 'cards', role: 'writer' } });
-  await funded({ 'wallets:alice': 500_00n, 'network:other': 0n })(testing.ledger.accounts());
-  const message = { id: 'a1', user: 'alice', amount: 100_00n, at: new Date(RUN_AT), dailyLimit: 80_00n, allowsPartial: true };
-  assert.equal(await cards.authorise(writer.accounts(), message), 80_00n);
-  const raised = { ...message, id: 'a2', at: new Date(RUN_AT + 86_400_000), dailyLimit: 90_00n };
-  await assert.rejects(cards.authorise(writer.accounts(), raised), { code: 'FORBIDDEN' });
-  assert.equal(await cards.authorise(testing.ledger.accounts(), raised), 90_00n);
 });
 
 test('after compaction, an import does not guess a duplicate', async (context) => {

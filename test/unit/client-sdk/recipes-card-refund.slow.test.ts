@@ -1,5 +1,4 @@
-// Refunds of the card recipe. A plain reversal debited the day's account, which the recipe reuses after eight days, so
-// it was declined for good, or raised the limit of another day.
+// Refunds of the card recipe: each is paid once, at any age, and restores no daily limit.
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { memoryLedger } from '@ledgerline/client/testing';
@@ -15,9 +14,12 @@ async function afterPurchase(context: TestContext) {
   context.after(() => testing.close());
   const { ledger, clock } = testing;
   const accounts = ledger.accounts();
-  await funded({ [WALLET]: 1000_00n, 'wallets:bob': 0n, 'network:other': 0n, suspense: 0n })(accounts);
+  await funded(
+    { [WALLET]: 1000_00n, 'wallets:bob': 0n, 'network:other': 0n, suspense: 0n },
+    { [WALLET]: { budget: { day: 80_00n } } },
+  )(accounts);
   const authorised = (id: string, amount: bigint) =>
-    authorise(accounts, { id, user, amount, at: new Date(clock.now()), dailyLimit: 80_00n, allowsPartial: true });
+    authorise(accounts, { id, user, amount, at: new Date(clock.now()), allowsPartial: true });
   const cleared = (id: string, amount: bigint) => clear(accounts, { id, user, amount, hold: id, isLast: true });
   const buy = async (id: string, amount: bigint) =>
     assert.deepEqual([await authorised(id, amount), await cleared(id, amount)], [amount, 'ok']);
@@ -31,7 +33,7 @@ async function afterPurchase(context: TestContext) {
   return { testing, accounts, authorised, cleared, buy, refunded, books };
 }
 
-for (const days of [0, 1, 7, 8, 9, 16, 400]) {
+for (const days of [0, 1, 400]) {
   for (const spent of [3_00n, 50_00n]) {
     test(`a refund after ${days} days is paid once, and leaves the limit of a day that has spent ${spent}`, async (context) => {
       const { testing, authorised, buy, refunded, books } = await afterPurchase(context);
@@ -40,26 +42,13 @@ for (const days of [0, 1, 7, 8, 9, 16, 400]) {
       assert.deepEqual(await Promise.all([refunded('r1', 10_00n), refunded('r1', 10_00n)]), ['ok', 'ok']);
       assert.equal(await refunded('r2', 20_00n), 'ok');
       const left = 80_00n - spent - (days === 0 ? 30_00n : 0n);
-      assert.equal(await authorised('most', 80_00n), left || 'LIMIT_EXCEEDED');
+      assert.equal(await authorised('most', 80_00n), left || 'BUDGET_EXCEEDED');
       await testing.clock.advance(8 * DAY_MS);
       assert.equal(await authorised('next', 90_00n), 80_00n);
       assert.deepEqual([await refunded('r1', 10_00n), await refunded('r2', 20_00n)], ['ok', 'ok']);
       assert.deepEqual(await books(), [1000_00n - spent, 0n, spent]);
     });
   }
-}
-
-for (const first of ['refund', 'reset']) {
-  test(`a refund and the reset of its day's account both succeed if the ${first} is overtaken`, async (context) => {
-    const { testing, authorised, refunded, books } = await afterPurchase(context);
-    await testing.clock.advance(8 * DAY_MS);
-    const refunding = async () => assert.equal(await refunded('r1', 10_00n), 'ok');
-    const resetting = async () => assert.equal(await authorised('most', 90_00n), 80_00n);
-    const rival = testing.beforeNextCommit(first === 'refund' ? resetting : refunding);
-    await (first === 'refund' ? refunding() : resetting());
-    await rival;
-    assert.deepEqual([await authorised('more', 1n), await books()], ['LIMIT_EXCEEDED', [980_00n, 0n, 20_00n]]);
-  });
 }
 
 test('concurrent refunds return at most the clearing to the wallet, and the others go to suspense', async (context) => {
@@ -76,13 +65,12 @@ test('concurrent refunds return at most the clearing to the wallet, and the othe
 });
 
 test('an earlier reversal of the clearing counts as a refund, unless it was declined', async (context) => {
-  const { testing, accounts, buy, refunded, books } = await afterPurchase(context);
+  const { accounts, refunded, books } = await afterPurchase(context);
   await accounts.reverse({ key: 'refund:r1', of: 'clearing:shoes', amount: 10_00n });
-  await testing.clock.advance(8 * DAY_MS);
-  await buy('coffee', 3_00n);
+  await accounts.transfer({ key: 'settlement', from: 'network:other', to: 'bank', amount: 17_00n });
   await assert.rejects(accounts.reverse({ key: 'refund:r2', of: 'clearing:shoes' }), { reason: 'INSUFFICIENT_FUNDS' });
   assert.deepEqual([await refunded('r2', 20_00n), await refunded('r3', 1n)], ['ok', 'in suspense']);
-  assert.deepEqual(await books(), [997_00n, 1n, 2_99n]);
+  assert.deepEqual(await books(), [1000_00n, 1n, -17_01n]);
 });
 
 test('a refund that overtakes its clearing succeeds when it is retried, also without an authorisation', async (context) => {

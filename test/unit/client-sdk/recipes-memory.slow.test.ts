@@ -20,13 +20,12 @@ import * as refunds from '../../../client-sdk/examples/recipes/partial-refund.ts
 import * as migration from '../../../client-sdk/examples/recipes/postgres-migration.ts';
 import * as bank from '../../../client-sdk/examples/recipes/reconciliation.ts';
 import * as wallets from '../../../client-sdk/examples/recipes/several-wallets.ts';
-import * as metered from '../../../client-sdk/examples/recipes/spending-limits.ts';
 import * as topUps from '../../../client-sdk/examples/recipes/wallet-top-up.ts';
 import { until } from '../../support/processes.ts';
-import { funded, LIMITS, SCENARIOS, SET_UP_AT } from '../../support/recipe-scenarios.ts';
+import { funded, SCENARIOS, SET_UP_AT } from '../../support/recipe-scenarios.ts';
 
 const DAY_MS = 24 * 3_600_000;
-/** More than one rotation of the accounts of a card. */
+/** Longer than a hold of the card recipe lasts. */
 const DAYS = 10;
 const [user, amount] = ['alice', 50n];
 
@@ -46,7 +45,8 @@ const RECIPES: Readonly<Record<string, Day>> = {
     assert.equal(await topUps.topUp(accounts, { id, user, amount }), 'credited');
   },
   'card-authorisation.md': async ({ ledger, accounts, id, at }) => {
-    assert.equal(await cards.authorise(accounts, { id, user, amount, at, dailyLimit: amount, allowsPartial: false }), amount);
+    await cards.setDailyLimit(accounts, { id, user, amount });
+    assert.equal(await cards.authorise(accounts, { id, user, amount, at, allowsPartial: false }), amount);
     await cards.clear(accounts, { id, user, hold: id, amount, isLast: true });
     assert.equal(await cards.refund(ledger, { id, user, clearing: id, amount: 7n }), 'ok');
   },
@@ -67,12 +67,6 @@ const RECIPES: Readonly<Record<string, Day>> = {
   'delayed-funds.md': async ({ ledger, accounts, id, at }) => {
     await delayed.sell(ledger, { id, buyer: user, seller: 'ann', amount, availableAt: new Date(at.getTime() + DAY_MS) });
     await delayed.payOut(accounts, { id, seller: 'ann' });
-  },
-  'spending-limits.md': async ({ ledger, accounts, id, at }) => {
-    const holdUntil = new Date(at.getTime() + DAYS * DAY_MS);
-    await metered.payMetered(ledger, { id, from: 'wallets:alice', to: 'shop', amount, at, limits: LIMITS, holdUntil });
-    await metered.captureMetered(accounts, { id, payment: id, amount: 9n });
-    assert.equal(await metered.refundMetered(accounts, { id, payment: id, amount: 7n }), 'ok');
   },
   'escrow.md': async ({ ledger, accounts, id }) => {
     await escrow.fundOrder(ledger, { id, order: id, buyer: user, amount });

@@ -2,13 +2,12 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { memoryLedger } from '@ledgerline/client/testing';
-import { authorise, cancel, chargeBack, clear, refund } from '../../../client-sdk/examples/recipes/card-authorisation.ts';
+import { authorise, cancel, chargeBack, clear, refund, setDailyLimit } from '../../../client-sdk/examples/recipes/card-authorisation.ts';
 import { refundSale, sell } from '../../../client-sdk/examples/recipes/delayed-funds.ts';
 import { winDispute } from '../../../client-sdk/examples/recipes/disputes.ts';
 import { checkout } from '../../../client-sdk/examples/recipes/marketplace-checkout.ts';
 import { postLine } from '../../../client-sdk/examples/recipes/month-end-close.ts';
 import { pay, refund as refundPayment } from '../../../client-sdk/examples/recipes/partial-refund.ts';
-import { captureMetered, openMeters, payMetered, refundMetered } from '../../../client-sdk/examples/recipes/spending-limits.ts';
 import { topUp } from '../../../client-sdk/examples/recipes/wallet-top-up.ts';
 
 const id = 'customer-null';
@@ -48,27 +47,13 @@ test('top-ups, settlement lines, refunds of sales and disputes', async (context)
 test('the messages of a card network', async (context) => {
   const { ledger, accounts, twice, at } = await openLedger(context);
   const debit = { id, user: 'a', amount: 5n };
-  await twice(() => authorise(accounts, { ...debit, at, dailyLimit: 100n, allowsPartial: false }), 5n);
+  await twice(() => setDailyLimit(accounts, debit));
+  await twice(() => authorise(accounts, { ...debit, at, allowsPartial: false }), 5n);
   await twice(() => clear(accounts, { ...debit, amount: 2n, hold: id, isLast: false }), 'ok');
   await twice(() => cancel(ledger, id), 'ok');
   await twice(() => clear(accounts, { ...debit, id: `${id}-2`, hold: 'absent', isLast: true }), 'ok');
   await twice(() => refund(ledger, { ...debit, amount: 1n, clearing: id }), 'ok');
   await twice(() => chargeBack(accounts, { ...debit, user: 'absent' }), 'in suspense');
-});
-
-test('a capture and a refund that were interrupted after their first step restore the limit', async (context) => {
-  const { ledger, accounts, twice, at } = await openLedger(context);
-  const limits = [{ owner: 'a', period: 'day', amount: 10n }] as const;
-  await openMeters(accounts, limits);
-  const payment = { from: 'wallets:a', to: 'shop', at, limits };
-  await twice(() => payMetered(ledger, { ...payment, id, amount: 10n, holdUntil: new Date(+at + DAY_MS) }), 'ok');
-  const key = `metered-capture:${id}`;
-  await accounts.capture({ type: 'metered-capture.v1', key, hold: `metered:${id}`, amount: 6n });
-  await twice(() => captureMetered(accounts, { id, payment: id, amount: 6n }), 'ok');
-  await accounts.reverse({ key: `metered-refund:${id}`, of: key, amounts: [2n] });
-  await twice(() => refundMetered(accounts, { id, payment: id, amount: 2n }), 'ok');
-  assert.equal(await payMetered(ledger, { ...payment, id: 'over', amount: 7n }), 'CONDITION_FAILED');
-  assert.equal(await payMetered(ledger, { ...payment, id: 'rest', amount: 6n }), 'ok');
 });
 
 test('a checkout, and a payment with its refund', async (context) => {

@@ -4,7 +4,13 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { LedgerlineError } from '@ledgerline/client';
 import { memoryLedger } from '@ledgerline/client/testing';
-import { authorise, cancel, clear, refund as refundClearing } from '../../../client-sdk/examples/recipes/card-authorisation.ts';
+import {
+  authorise,
+  cancel,
+  clear,
+  refund as refundClearing,
+  setDailyLimit,
+} from '../../../client-sdk/examples/recipes/card-authorisation.ts';
 import { draw, openCreditLine, repay, returnExcess, setLimit } from '../../../client-sdk/examples/recipes/credit-line.ts';
 import { exchange } from '../../../client-sdk/examples/recipes/currency-exchange.ts';
 import { checkout } from '../../../client-sdk/examples/recipes/marketplace-checkout.ts';
@@ -101,11 +107,9 @@ test('wallet top-up: every charge is credited or booked for return, exactly once
 async function cardWith(context: TestContext) {
   const world = await ledgerWith(context, ['wallets:alice', 'network:other', 'suspense']);
   const at = new Date(world.testing.clock.now());
-  const day = `network:alice:${Math.floor(at.getTime() / 86_400_000) % 8}`;
-  await world.accounts.open({ id: day, asset: 'EUR/2', max: FUNDS });
-  const authorised = (id: string) =>
-    authorise(world.accounts, { id, user: 'alice', amount: 10n, at, dailyLimit: FUNDS, allowsPartial: true });
-  return { ...world, authorised, ids: ['wallets:alice', day, 'network:other', 'suspense'] };
+  await setDailyLimit(world.accounts, { id: 'limit', user: 'alice', amount: FUNDS });
+  const authorised = (id: string) => authorise(world.accounts, { id, user: 'alice', amount: 10n, at, allowsPartial: true });
+  return { ...world, authorised, ids: ['wallets:alice', 'network:other', 'suspense'] };
 }
 
 test('card authorisation: a clearing is posted once, to the wallet or to suspense', async (context) => {
@@ -119,9 +123,8 @@ test('card authorisation: a clearing is posted once, to the wallet or to suspens
     },
     finish: (id) => cancel(ledger, id),
     changes: {
-      'ok, hold captured': [-2n, 12n, 0n, 0n],
-      'ok, hold open': [-2n, 0n, 12n, 0n],
-      'in suspense, hold open': [10n, 0n, 12n, -12n],
+      'ok, hold captured': [-2n, 12n, 0n],
+      'in suspense, hold open': [10n, 12n, -12n],
     },
   });
 });
@@ -132,13 +135,13 @@ test('card authorisation: a refund is posted once, to the wallet or to suspense'
     ids,
     prepare: (id) => authorised(id).then(() => clear(accounts, { id, user: 'alice', hold: id, amount: 10n, isLast: true })),
     run: (id) => refundClearing(ledger, { id, user: 'alice', clearing: id, amount: 7n }),
-    changes: { ok: [7n, 0n, -7n, 0n], 'in suspense': [0n, 0n, -7n, 7n] },
+    changes: { ok: [7n, -7n, 0n], 'in suspense': [0n, -7n, 7n] },
   });
 });
 
 test('card authorisation: a cancellation leaves nothing reserved', async (context) => {
   const { ledger, check, authorised, ids } = await cardWith(context);
-  await check({ ids, run: (id) => authorised(id).then(() => cancel(ledger, id)), changes: { ok: [0n, 0n, 0n, 0n] } });
+  await check({ ids, run: (id) => authorised(id).then(() => cancel(ledger, id)), changes: { ok: [0n, 0n, 0n] } });
 });
 
 test('marketplace checkout: an order is paid in full or not at all', async (context) => {

@@ -5,7 +5,15 @@ import { join } from 'node:path';
 import { describe, type TestContext, test } from 'node:test';
 import { type AccountOpen, Ledgerline } from '@ledgerline/client';
 import { memoryLedger } from '@ledgerline/client/testing';
-import { adjust, authorise, cancel, chargeBack, clear, close } from '../../../client-sdk/examples/recipes/card-authorisation.ts';
+import {
+  adjust,
+  authorise,
+  cancel,
+  chargeBack,
+  clear,
+  close,
+  setDailyLimit,
+} from '../../../client-sdk/examples/recipes/card-authorisation.ts';
 import { chargeInterest, draw, openCreditLine, repay, returnExcess, setLimit } from '../../../client-sdk/examples/recipes/credit-line.ts';
 import { convert, exchange, type Quote } from '../../../client-sdk/examples/recipes/currency-exchange.ts';
 import { payOut, refundSale, sell } from '../../../client-sdk/examples/recipes/delayed-funds.ts';
@@ -21,8 +29,8 @@ const ROOT = join(import.meta.dirname, '../../../..');
 const DAY_MS = 24 * 3_600_000;
 
 /** A ledger with these accounts and balances. Ids that end in JPY hold yen, and all others euros. */
-async function ledgerWith(context: TestContext, funds: Record<string, bigint>) {
-  const testing = await memoryLedger();
+async function ledgerWith(context: TestContext, funds: Record<string, bigint>, options: { startTime?: number } = {}) {
+  const testing = await memoryLedger(options);
   context.after(() => testing.close());
   const { ledger } = testing;
   const accounts = ledger.accounts();
@@ -87,14 +95,19 @@ describe('recipe: wallet top-up', () => {
 describe('recipe: card authorisation', () => {
   /** Alice has 100.00, and a daily limit of 80.00. */
   async function card(context: TestContext) {
-    const world = await ledgerWith(context, { 'wallets:alice': 100_00n, 'network:other': 0n, suspense: 0n });
+    const world = await ledgerWith(
+      context,
+      { 'wallets:alice': 100_00n, 'network:other': 0n, suspense: 0n },
+      { startTime: Date.UTC(2026, 1, 2, 12) },
+    );
     const { testing, accounts } = world;
     const at = new Date(testing.clock.now());
-    const message = { user: 'alice', at, dailyLimit: 80_00n, allowsPartial: false };
+    await setDailyLimit(accounts, { id: 'l1', user: 'alice', amount: 80_00n });
+    const message = { user: 'alice', at, allowsPartial: false };
     /** The last three columns of the page's table. */
     const row = async () => {
-      const [wallet, day] = await accounts.get(['wallets:alice', `network:alice:${Math.floor(at.getTime() / DAY_MS) % 8}`]);
-      return [wallet?.balance, wallet?.available, (day?.balance ?? 0n) + (day?.heldCredits ?? 0n)];
+      const wallet = await accounts.get('wallets:alice');
+      return [wallet?.balance, wallet?.available, wallet?.budgetUsed?.day];
     };
     return {
       ...world,
@@ -118,57 +131,39 @@ describe('recipe: card authorisation', () => {
     assert.deepEqual(await step(() => authorised('a1', 40_00n)), [40_00n, 100_00n, 60_00n, 40_00n]);
     assert.deepEqual(await step(() => adjust(accounts, { id: 'i1', hold: 'a1', by: 10_00n })), ['ok', 100_00n, 50_00n, 50_00n]);
     assert.deepEqual(await step(() => cleared('c1', 'a1', 55_00n)), ['ok', 45_00n, 45_00n, 55_00n]);
-    assert.deepEqual(await step(() => authorised('a2', 30_00n)), ['LIMIT_EXCEEDED', 45_00n, 45_00n, 55_00n]);
+    assert.deepEqual(await step(() => authorised('a2', 30_00n)), ['BUDGET_EXCEEDED', 45_00n, 45_00n, 55_00n]);
     assert.deepEqual(await step(() => authorised('a3', 30_00n, { allowsPartial: true })), [25_00n, 45_00n, 20_00n, 80_00n]);
     await testing.clock.advance(7 * DAY_MS);
-    assert.deepEqual(await row(), [45_00n, 45_00n, 55_00n]);
-    for (const hold of ['a2', 'a3']) assert.deepEqual(await step(() => cancel(ledger, hold)), ['ok', 45_00n, 45_00n, 55_00n]);
-    assert.deepEqual(await step(() => cleared('c2', 'a3', 25_00n)), ['ok', 20_00n, 20_00n, 80_00n]);
+    assert.deepEqual(await row(), [45_00n, 45_00n, 0n]);
+    for (const hold of ['a2', 'a3']) assert.deepEqual(await step(() => cancel(ledger, hold)), ['ok', 45_00n, 45_00n, 0n]);
+    assert.deepEqual(await step(() => cleared('c2', 'a3', 25_00n)), ['ok', 20_00n, 20_00n, 25_00n]);
     await accounts.update({ key: 'freeze', id: 'wallets:alice', status: 'frozen' });
-    assert.deepEqual(await step(() => chargeBack(accounts, { id: 'b1', user: 'alice', amount: 30_00n })), ['ok', -10_00n, -10_00n, 80_00n]);
-    assert.deepEqual(await step(() => close(ledger, { id: 'x1', user: 'alice' })), ['CONDITION_FAILED', -10_00n, -10_00n, 80_00n]);
+    assert.deepEqual(await step(() => chargeBack(accounts, { id: 'b1', user: 'alice', amount: 30_00n })), ['ok', -10_00n, -10_00n, 25_00n]);
+    assert.deepEqual(await step(() => close(ledger, { id: 'x1', user: 'alice' })), ['CONDITION_FAILED', -10_00n, -10_00n, 25_00n]);
     assert.equal((await accounts.get('wallets:alice'))?.status, 'frozen');
     await accounts.transfer({ key: 'deposit', from: 'bank', to: 'wallets:alice', amount: 10_00n });
-    assert.deepEqual(await step(() => close(ledger, { id: 'x2', user: 'alice' })), ['ok', 0n, 0n, 80_00n]);
+    assert.deepEqual(await step(() => close(ledger, { id: 'x2', user: 'alice' })), ['ok', 0n, 0n, 25_00n]);
     for (const retry of retries) await retry();
-    assert.deepEqual([await row(), (await accounts.get('wallets:alice'))?.status], [[0n, 0n, 80_00n], 'closed']);
+    assert.deepEqual([await row(), (await accounts.get('wallets:alice'))?.status], [[0n, 0n, 25_00n], 'closed']);
   });
 
-  test('the daily limit counts what is held or cleared for the authorisations of its day', async (context) => {
-    const { ledger, accounts, message, authorised, cleared, row } = await card(context);
+  test('the daily limit counts what is held or cleared on its day', async (context) => {
+    const { testing, ledger, accounts, authorised, cleared, row } = await card(context);
     const approvals = await concurrently(4, (at) => authorised(`a${at}`, 30_00n, { allowsPartial: true }));
-    assert.deepEqual(approvals.map(String).sort(), ['2000', '3000', '3000', 'LIMIT_EXCEEDED']);
+    assert.deepEqual(approvals.map(String).sort(), ['2000', '3000', '3000', 'BUDGET_EXCEEDED']);
     await concurrently(4, (at) => cancel(ledger, `a${at}`));
     assert.equal(await authorised('full', 80_00n), 80_00n);
-    assert.equal(await adjust(accounts, { id: 'up', hold: 'full', by: 1n }), 'LIMIT_EXCEEDED');
-    assert.equal(await authorised('raised', 1n, { dailyLimit: 90_00n }), 'LIMIT_EXCEEDED');
+    assert.equal(await adjust(accounts, { id: 'up', hold: 'full', by: 1n }), 'BUDGET_EXCEEDED');
+    await setDailyLimit(accounts, { id: 'l2', user: 'alice', amount: 82_00n });
+    assert.equal(await authorised('raised', 5_00n, { allowsPartial: true }), 2_00n);
     assert.equal(await adjust(accounts, { id: 'down', hold: 'full', by: -5_00n }), 'ok');
-    assert.deepEqual(await row(), [100_00n, 25_00n, 75_00n]);
+    assert.deepEqual(await row(), [100_00n, 23_00n, 77_00n]);
     assert.equal(await cleared('c1', 'full', 85_00n), 'ok');
-    assert.equal(await authorised('tomorrow', 30_00n, { at: new Date(message.at.getTime() + DAY_MS), allowsPartial: true }), 15_00n);
-    assert.deepEqual(await row(), [15_00n, 0n, 85_00n]);
-  });
-
-  test('a reused account starts its day empty and with its limit, whatever is retried or delayed', async (context) => {
-    const { testing, accounts, message, authorised, cleared, balances, row } = await card(context);
-    await authorised('a1', 30_00n);
-    await cleared('c1', 'a1', 30_00n);
-    await testing.clock.advance(16 * DAY_MS);
-    const on = (day: number, dailyLimit: bigint) => ({
-      at: new Date(message.at.getTime() + day * DAY_MS),
-      dailyLimit,
-      allowsPartial: true,
-    });
-    // A delayed message reads the account before today's reset, and writes after today's first clearing.
-    const today = testing.beforeNextCommit(async () => {
-      assert.deepEqual(await concurrently(2, (at) => authorised(`b${at}`, 20_00n, on(16, 40_00n))), [20_00n, 20_00n]);
-      await concurrently(2, (at) => cleared(`b${at}`, `b${at}`, 20_00n));
-    });
-    assert.equal(await authorised('delayed', 1n, on(8, 90_00n)), 'LIMIT_EXCEEDED');
-    await today;
-    assert.deepEqual([await authorised('a1', 30_00n), await authorised('b2', 1n, on(16, 90_00n))], [30_00n, 'LIMIT_EXCEEDED']);
-    assert.deepEqual([await row(), await balances('network:other')], [[30_00n, 30_00n, 40_00n], [30_00n]]);
-    assert.equal((await accounts.totals({ prefix: 'network:' })).assets['EUR/2']?.balance, 70_00n);
+    assert.deepEqual(await row(), [15_00n, 13_00n, 87_00n]);
+    await testing.clock.advance(DAY_MS);
+    assert.equal(await authorised('tomorrow', 30_00n, { allowsPartial: true }), 13_00n);
+    assert.deepEqual([await authorised('full', 80_00n), await row()], [80_00n, [15_00n, 0n, 13_00n]]);
+    await assert.rejects(authorised('full', 1n), { code: 'KEY_REUSED' });
   });
 
   test('a cancellation leaves nothing reserved, even if it overtakes its authorisation', async (context) => {
@@ -194,7 +189,7 @@ describe('recipe: card authorisation', () => {
       await cleared('offline', 'none', 4_00n),
     ]);
     assert.deepEqual(results.flat(), Array(6).fill('ok'));
-    assert.deepEqual([await row(), await balances('network:other')], [[74_00n, 74_00n, 19_00n], [7_00n]]);
+    assert.deepEqual([await row(), await balances('network:other')], [[74_00n, 74_00n, 19_00n], [26_00n]]);
   });
 
   test('a wallet with an open hold is not closed, and a clearing after the close goes to suspense once', async (context) => {
@@ -211,7 +206,7 @@ describe('recipe: card authorisation', () => {
     assert.deepEqual(await balances('wallets:alice', 'suspense'), [0n, -10_00n]);
   });
 
-  test('a writer can authorise, adjust and cancel, but not clear, charge back or close', async (context) => {
+  test('a writer can authorise, adjust and cancel, but not clear, charge back, close or change the limit', async (context) => {
     const { testing, message } = await card(context);
     await using ledger = await Ledgerline.connect(testing.url, { onBehalfOf: { name: 'cards', role: 'writer' } });
     const accounts = ledger.accounts();
@@ -221,6 +216,7 @@ describe('recipe: card authorisation', () => {
     await assert.rejects(clear(accounts, { ...debit, hold: 'a1', isLast: true }), { code: 'FORBIDDEN' });
     await assert.rejects(chargeBack(accounts, debit), { code: 'FORBIDDEN' });
     await assert.rejects(close(ledger, debit), { code: 'FORBIDDEN' });
+    await assert.rejects(setDailyLimit(accounts, debit), { code: 'FORBIDDEN' });
   });
 });
 
