@@ -17,6 +17,7 @@ import { bodiesOf } from '../../client-sdk/examples/recipes/merchant-webhooks.ts
 import { balanceSheet, closeMonth, postLine } from '../../client-sdk/examples/recipes/month-end-close.ts';
 import * as refunds from '../../client-sdk/examples/recipes/partial-refund.ts';
 import * as migration from '../../client-sdk/examples/recipes/postgres-migration.ts';
+import * as prepaid from '../../client-sdk/examples/recipes/prepaid-credit.ts';
 import { expectedAtBank, owedToCustomers, reconcile } from '../../client-sdk/examples/recipes/reconciliation.ts';
 import { purchase, refundPurchase } from '../../client-sdk/examples/recipes/several-wallets.ts';
 import * as wallets from '../../client-sdk/examples/recipes/wallet-top-up.ts';
@@ -165,6 +166,18 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
       await delayed.sell(ledger, sale, prefix);
       await delayed.payOut(ledger.accounts(), { id: 'o1', seller: 'ann' }, prefix);
       await delayed.refundSale(ledger, { id: 'r1', sale: 's1' }, prefix);
+    },
+  },
+  'prepaid-credit.md': {
+    setUp: funded({ 'wallets:ann:cash': 10_00n, promotions: 0n, shop: 0n }, { promotions: { min: null } }),
+    run: async (ledger, _scope, prefix) => {
+      const reservation = { user: 'ann', expiresAt: new Date('2026-02-02T13:00Z') };
+      await prepaid.promote(ledger, { id: 'g1', user: 'ann', amount: 5_00n, expiresAt: new Date('2026-03-01') }, prefix);
+      return [
+        await prepaid.reserve(ledger, { ...reservation, id: 'r1', amount: 12_00n }, prefix),
+        await prepaid.settle(ledger, { id: 's1', reservation: 'r1', amount: 3_00n }, prefix),
+        await prepaid.reserve(ledger, { ...reservation, id: 'r2', amount: 13_00n }, prefix),
+      ];
     },
   },
   'escrow.md': {

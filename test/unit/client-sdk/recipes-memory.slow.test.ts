@@ -18,6 +18,7 @@ import { bodiesOf } from '../../../client-sdk/examples/recipes/merchant-webhooks
 import * as books from '../../../client-sdk/examples/recipes/month-end-close.ts';
 import * as refunds from '../../../client-sdk/examples/recipes/partial-refund.ts';
 import * as migration from '../../../client-sdk/examples/recipes/postgres-migration.ts';
+import * as prepaid from '../../../client-sdk/examples/recipes/prepaid-credit.ts';
 import * as bank from '../../../client-sdk/examples/recipes/reconciliation.ts';
 import * as wallets from '../../../client-sdk/examples/recipes/several-wallets.ts';
 import * as topUps from '../../../client-sdk/examples/recipes/wallet-top-up.ts';
@@ -67,6 +68,12 @@ const RECIPES: Readonly<Record<string, Day>> = {
   'delayed-funds.md': async ({ ledger, accounts, id, at }) => {
     await delayed.sell(ledger, { id, buyer: user, seller: 'ann', amount, availableAt: new Date(at.getTime() + DAY_MS) });
     await delayed.payOut(accounts, { id, seller: 'ann' });
+  },
+  'prepaid-credit.md': async ({ ledger, id, at }) => {
+    const credit = { id, user: 'ann', amount, expiresAt: new Date(at.getTime() + DAYS * DAY_MS) };
+    await prepaid.promote(ledger, { ...credit, amount: 7n });
+    await prepaid.reserve(ledger, credit);
+    assert.equal(await prepaid.settle(ledger, { id, reservation: id, amount: 9n }), 'ok');
   },
   'escrow.md': async ({ ledger, accounts, id }) => {
     await escrow.fundOrder(ledger, { id, order: id, buyer: user, amount });

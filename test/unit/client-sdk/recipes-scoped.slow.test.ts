@@ -5,7 +5,7 @@ import { Ledgerline } from '@ledgerline/client';
 import { memoryLedger } from '@ledgerline/client/testing';
 import { contentsOf, documentedRights, PREFIX, RUN_AT, SCENARIOS, SET_UP_AT } from '../../support/recipe-scenarios.ts';
 
-test('the index lists the rights of eleven recipes', () => assert.equal(documentedRights().size, 11));
+test('the index lists the rights of twelve recipes', () => assert.equal(documentedRights().size, 12));
 
 for (const [page, rights] of documentedRights()) {
   test(`${page} has the same result with its rights as with all rights, also when it is repeated`, async (context) => {
