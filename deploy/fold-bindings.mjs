@@ -1,7 +1,7 @@
 // Rewrites the bundle so that V8 can fold the names of Ledgerline's own modules into optimized code. It folds only a
 // module's private `const` bindings, and reloads and checks every `var`, function declaration, import and export on
-// each use. esbuild emits only the latter kinds. Without the rewrite, batches cost the leader more CPU
-// (docs/internals/decisions.md has the measurement). Plain JavaScript, used by bundle.mjs.
+// each use. esbuild emits only the latter kinds. Without the rewrite, batches cost the leader more CPU.
+// Plain JavaScript, used by bundle.mjs.
 import { basename } from 'node:path';
 import { parse } from '@babel/parser';
 import { getBindingIdentifiers, traverseFast } from '@babel/types';

@@ -284,7 +284,7 @@ class Forecast:
 
 
 def refund_of(original: Record, left: list[int], amount: int) -> list[int]:
-    """Divides a refund among the legs of a payment (docs/internals/refunds.md, "Rounding")."""
+    """Divides a refund among the legs of a payment (docs/internals/accounts.md, "Rounding")."""
     whole = [int(leg["amount"]) for leg in original["legs"]]
     refundable, paid = shares_of(original, left, 0)[1], shares_of(original, whole, 0)[1]
     if amount >= refundable:

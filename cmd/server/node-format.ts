@@ -1,5 +1,5 @@
 // The cluster format of a running node. Raises it on disk first, then in memory, and then notifies the peer
-// connections. See docs/internals/cluster-format.md.
+// connections. See docs/internals/rollout.md.
 import { type ClusterFormat, highestFormat, type LocalFormat, OLDEST_WRITTEN_FORMAT } from '../../consensus/ports/cluster-format.ts';
 import { messageOf } from '../../consensus/vocabulary/message-of.ts';
 import { Serial } from '../../log/keys/serial.ts';

@@ -1,4 +1,4 @@
-// The rules of the operations on holds. docs/internals/accounts.md has their states.
+// The rules of the operations on holds. docs/internals/accounts.md explains expiry and late clearings.
 
 import { byteString } from '#model/bytes.js';
 import type { ByteString, HoldId } from '../vocabulary/accounts.ts';

@@ -1,5 +1,5 @@
-// Divides a refund among the legs of a payment (docs/internals/refunds.md, "Rounding"). Each share is a function of the
-// total that has been refunded, so rounding errors do not add up over several refunds.
+// Divides a refund among the legs of a payment (docs/internals/accounts.md, "Rounding"). Each share is a function of
+// the total that has been refunded, so rounding errors do not add up over several refunds.
 
 import type { ByteString } from '../vocabulary/accounts.ts';
 import { clamp } from './movement-checks.ts';

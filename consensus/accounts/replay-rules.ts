@@ -1,5 +1,5 @@
 // Runs the operations of a replayed transaction through the ordinary rules, and compares their effects with the logged
-// ones (docs/internals/replay.md). A pure function, like rules.ts.
+// ones (docs/internals/restores.md). A pure function, like rules.ts.
 import { byteString, equalBytes } from '#model/bytes.js';
 import { LINKS, type Movement, type Outcome, type TransactionRef } from '#model/outcome.js';
 import type { AccountOperation } from '../vocabulary/accounts.ts';

@@ -1,5 +1,5 @@
-// The rules of reversals, partial refunds and reinstatements (docs/internals/refunds.md). No leg ever returns more than
-// it moved: every step starts from the remainders that the previous one logged.
+// The rules of reversals, partial refunds and reinstatements (docs/internals/accounts.md). No leg ever returns more
+// than it moved: every step starts from the remainders that the previous one logged.
 import type { LegPosting } from '#model/effects-layout.js';
 import type { Decline } from '../vocabulary/accounts.ts';
 import { assert } from '../vocabulary/assert.ts';

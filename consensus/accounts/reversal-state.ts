@@ -1,4 +1,4 @@
-// How much of a transaction has been returned, as its last step records it (docs/internals/refunds.md). Admission and
+// How much of a transaction has been returned, as its last step records it (docs/internals/accounts.md). Admission and
 // reads both find that step in the key index.
 import type { Mutation, ReversalStep } from '../vocabulary/effects.ts';
 

@@ -1,4 +1,4 @@
-// The admission checks of a replayed transaction, which replace those of its conditions (docs/internals/replay.md).
+// The admission checks of a replayed transaction, which replace those of its conditions (docs/internals/restores.md).
 import { isFutureDate } from '../accounts/rules.ts';
 import type { AccountRequest } from '../vocabulary/accounts.ts';
 import type { ClusterLimits, Replay, Submission } from '../vocabulary/types.ts';

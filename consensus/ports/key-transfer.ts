@@ -1,4 +1,4 @@
-// The transfer of missing records between the key indexes of two nodes (docs/internals/key-transfer.md).
+// The transfer of missing records between the key indexes of two nodes (docs/internals/key-index.md).
 import { ID_BYTES } from '../vocabulary/batch.ts';
 import { compareIds, isAscending, KEY_ROW_BYTES, type KeyRows, keyOffsetAt } from '../vocabulary/key-rows.ts';
 import type { Binding } from './binding.ts';

@@ -102,7 +102,7 @@ export interface AddressReport {
   readonly suspects: readonly NodeId[];
 }
 
-/** The condition of a key index that supports transfers (docs/internals/key-transfer.md). */
+/** The condition of a key index that supports transfers (docs/internals/key-index.md). */
 export interface KeyReport {
   /** It has a gap or a corrupt block, a snapshot is being installed, or a new member has yet to apply the log. */
   readonly isMissing: boolean;

@@ -1,6 +1,6 @@
 // The file that records the cluster format of a data directory. A directory without it has format 1. The file has the
 // same name and outer JSON fields as a backup manifest, because that is the only file for which tools before 0.2.0
-// report an unknown version instead of corruption. See docs/internals/cluster-format.md.
+// report an unknown version instead of corruption. See docs/internals/rollout.md.
 import { createHash } from 'node:crypto';
 import { type ClusterFormat, isClusterFormat, NEWEST_CLUSTER_FORMAT } from '../../consensus/ports/cluster-format.ts';
 import type { Disk } from '../../consensus/ports/disk.ts';

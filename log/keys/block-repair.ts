@@ -1,4 +1,4 @@
-// Rewrites corrupt blocks of a run in place, from the rows of a peer (docs/internals/key-transfer.md).
+// Rewrites corrupt blocks of a run in place, from the rows of a peer (docs/internals/key-index.md).
 import { HIGHEST_ID, type KeySource, LOWEST_ID } from '../../consensus/ports/key-transfer.ts';
 import { compareRows, KEY_ROW_BYTES, type KeyRows, lastRowOf } from '../../consensus/vocabulary/key-rows.ts';
 import { lostRows } from './lost-rows.ts';

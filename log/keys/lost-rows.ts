@@ -1,4 +1,4 @@
-// Finds the rows of corrupt blocks (docs/internals/key-transfer.md). Each row is in one block or gap, so the lost rows
+// Finds the rows of corrupt blocks (docs/internals/key-index.md). Each row is in one block or gap, so the lost rows
 // are those that a peer has and that are nowhere else on this node.
 import { isRowInSpan, type KeyRange, type KeySource, type OffsetSpan } from '../../consensus/ports/key-transfer.ts';
 import { compareIds, compareRows, KEY_ROW_BYTES, type KeyRows } from '../../consensus/vocabulary/key-rows.ts';

@@ -1,5 +1,5 @@
 // Replaces all corrupt runs of a partition with the rows of a peer, if their blocks cannot be repaired in place
-// (docs/internals/key-transfer.md). The old files stay until as many rows are durable as they had.
+// (docs/internals/key-index.md). The old files stay until as many rows are durable as they had.
 import { HIGHEST_ID, type KeyRange, type KeySource, LOWEST_ID } from '../../consensus/ports/key-transfer.ts';
 import { type KeyRows, keyCountOf } from '../../consensus/vocabulary/key-rows.ts';
 import { reportRepair } from './block-repair.ts';

@@ -1,5 +1,5 @@
 // The gaps and corrupt blocks of one partition: it records them, fetches their rows, and serves the ranges that peers
-// lack (docs/internals/key-transfer.md).
+// lack (docs/internals/key-index.md).
 
 import { equalBytes } from '#model/bytes.js';
 import type { Binding } from '../../consensus/ports/binding.ts';

@@ -1,4 +1,4 @@
-// Decides when the readers of an unfit replica are sent to another node (docs/internals/read-failover.md). A request
+// Decides when the readers of an unfit replica are sent to another node (docs/internals/sdk.md). A request
 // does not reveal whether its client can use another node, so no decision here may lock a client out.
 import type { PartitionService, PartitionStatus } from '../../consensus/ports/service.ts';
 import { consequencesOf, UNFIT_REASONS } from '../../consensus/vocabulary/fitness.ts';

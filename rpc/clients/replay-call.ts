@@ -1,5 +1,5 @@
 // Serves Replay: validates a batch of logged transactions, and submits it as one message. Admission enforces the pause,
-// the offsets and the order (docs/internals/replay.md).
+// the offsets and the order (docs/internals/restores.md).
 import { isUtf8 } from 'node:buffer';
 import { setImmediate } from 'node:timers/promises';
 import { emptyOutcome, type Outcome } from '#model/outcome.js';

@@ -1,4 +1,4 @@
-// Bugs in the node's side of a replay (docs/internals/replay.md), and in what a replay restores.
+// Bugs in the node's side of a replay (docs/internals/restores.md), and in what a replay restores.
 import type { Bug } from './bug.ts';
 
 const CALL = 'unit/rpc/clients/replay-call';

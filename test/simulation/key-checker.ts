@@ -1,4 +1,4 @@
-// Checks the key transfers of one partition (docs/internals/key-transfer.md). A served page has exactly the committed
+// Checks the key transfers of one partition (docs/internals/key-index.md). A served page has exactly the committed
 // records of its range, as does every index at the end. A thin snapshot is installed only for keys that a majority has
 // flushed. The voters change only if a majority of the new ones has no gap, unless a fault has caused the gap.
 import { HIGHEST_ID, type KeyPage, type KeyRange, LOWEST_ID, type OffsetSpan } from '../../consensus/ports/key-transfer.ts';

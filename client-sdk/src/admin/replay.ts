@@ -1,4 +1,4 @@
-// Sends one batch of a replay to the leader (docs/internals/replay.md). It is not part of the public API.
+// Sends one batch of a replay to the leader (docs/internals/restores.md). It is not part of the public API.
 import { decodeReplayResponse, encodeReplayRequest, type ReplayAnswer, type ReplayItem } from '../../protocol/codec-replay.ts';
 import { type ClientContext, withScope } from '../cluster/call-scope.ts';
 import { callLeader } from '../cluster/leader-call.ts';

@@ -1,4 +1,4 @@
-// Sends the event `log.rewound` before a partition is read in another cluster (docs/internals/rewind-events.md).
+// Sends the event `log.rewound` before a partition is read in another cluster (docs/internals/feeds.md).
 // rewind-record.ts decides whether one is due, and the kind of delivery transports it.
 import { hash } from 'node:crypto';
 import { ancestryOf, type BatchContext, type Prelude } from '@ledgerline/client/internal';

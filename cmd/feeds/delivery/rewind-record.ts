@@ -1,5 +1,5 @@
 // The record `KIND/NAME/announced/PARTITION`, which names the cluster that the destination knows, and the rule that
-// derives the event `log.rewound` from it (docs/internals/rewind-events.md). rewind-notices.ts sends the event.
+// derives the event `log.rewound` from it (docs/internals/feeds.md). rewind-notices.ts sends the event.
 import type { Records } from '@ledgerline/client';
 import { isOfCluster, isOffsetOnly, offsetOf, parseCursor } from '@ledgerline/client/internal';
 

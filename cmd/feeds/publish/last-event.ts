@@ -1,5 +1,5 @@
 // Derives from the last event of a NATS subject which events the stream already has. The stream can be ahead of the
-// checkpoint, so that event is compared with the log first (docs/internals/publisher.md).
+// checkpoint, so that event is compared with the log first (docs/internals/feeds.md).
 import { LedgerlineError } from '@ledgerline/client';
 import { isOfCluster, isScopedMark, parseCursor, readPosition, wouldChangeIds } from '@ledgerline/client/internal';
 import type { Logger } from 'pino';

@@ -1,4 +1,4 @@
-// Publishes to a stream of NATS JetStream, which stores each event once and in order (docs/internals/publisher.md).
+// Publishes to a stream of NATS JetStream, which stores each event once and in order (docs/internals/feeds.md).
 //
 // Every write is conditional on the stream's last sequence. After any failure, the position is read from the stream
 // again, and the events that the stream has are skipped.

@@ -1,5 +1,5 @@
 // Finds the transactions that a replay must not commit, because their logged effects may rest on one that is excluded
-// or differs. docs/internals/replay.md defines them.
+// or differs. docs/internals/restores.md defines them.
 import { transactionId } from '@ledgerline/client/internal';
 import { latin1 } from '#protocol';
 import type { LoggedTransaction } from '../source/logged-changes.ts';

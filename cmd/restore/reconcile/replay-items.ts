@@ -1,5 +1,5 @@
-// Turns a logged transaction into an item of the call Replay, with operations that have its effects. The table in
-// docs/internals/replay.md specifies them.
+// Turns a logged transaction into an item of the call Replay, with operations that have its effects
+// (docs/internals/restores.md#the-replay).
 import { ByteWriter } from '#model/bytes.js';
 import type { Movement, OutcomeHold, OutcomeLeg, TransactionKey } from '#model/outcome.js';
 import { TransferRow } from '#model/transfer-row.js';

@@ -1,5 +1,5 @@
 // Commits the items of a replay at their offsets, in calls whose size and timeout follow the speed of the leader. It
-// recognizes what an attempt without a response has committed (docs/internals/replay.md).
+// recognizes what an attempt without a response has committed (docs/internals/restores.md).
 import { setTimeout as delay } from 'node:timers/promises';
 import { replayBatch } from '@ledgerline/client/internal';
 import { equalBytes } from '#model/bytes.js';

@@ -1,5 +1,5 @@
 // Sends the missing transactions of a partition to its leader, in log order and in batches.
-// Each batch is bound to the end of the log that the comparison has seen (docs/internals/replay.md).
+// Each batch is bound to the end of the log that the comparison has seen (docs/internals/restores.md).
 import { randomBytes } from 'node:crypto';
 import { LedgerlineError } from '@ledgerline/client';
 import { replayBatch } from '@ledgerline/client/internal';

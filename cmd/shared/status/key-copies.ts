@@ -1,4 +1,4 @@
-// Which nodes have all idempotency keys of a partition, and how the others progress (docs/internals/key-transfer.md).
+// Which nodes have all idempotency keys of a partition, and how the others progress (docs/internals/key-index.md).
 import type { ClusterStatus, NodeStatus, UnfitStatus } from '@ledgerline/client';
 import { bytesAmount, timeAmount } from '../units.ts';
 

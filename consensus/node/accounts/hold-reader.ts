@@ -1,4 +1,4 @@
-// Reads one hold, open or ended, and finds its transactions (docs/internals/accounts.md, "Reading a hold").
+// Reads one hold, open or ended, and finds its transactions (docs/internals/accounts.md, "Holds").
 
 import { byteString } from '#model/bytes.js';
 import type { AccountBook } from '../../accounts/account-book.ts';

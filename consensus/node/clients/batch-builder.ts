@@ -24,8 +24,7 @@ export class BatchBuilder {
   #hasEffects = false;
   /**
    * The transaction that opens the first account must end its batch. Versions up to 0.1.0 reject effects only if the
-   * batch has the effects mark, which their `restore --to` drops when it truncates a batch
-   * (docs/internals/cluster-format.md).
+   * batch has the effects mark, which their `restore --to` drops when it truncates a batch.
    */
   #endsAfterEffects: boolean;
 

@@ -1,5 +1,5 @@
 // Tracks which replicas have all keys, and the offset up to which a majority has flushed them
-// (docs/internals/key-transfer.md).
+// (docs/internals/key-index.md).
 import type { Status } from '../../core/interface.ts';
 import { isQuorum } from '../../core/quorum.ts';
 import type { KeyTransfer } from '../../ports/key-transfer.ts';

@@ -1,5 +1,5 @@
 // Selects the newest of one peer's fitness reports, which can arrive in any order
-// (docs/internals/key-transfer.md#the-order-of-reports). peer-reports.ts decides whether it is still recent.
+// (docs/internals/key-index.md#the-order-of-reports). peer-reports.ts decides whether it is still recent.
 import type { FitnessReport } from '../../vocabulary/fitness.ts';
 
 export class NewestReport {

@@ -1,6 +1,6 @@
 // Implements `upgrade finalize`: checks that every member supports the target format, raises the format of this node,
 // and waits until the other members have raised theirs. They learn of the change from this node's peer streams, so
-// nothing is written to the log. See docs/internals/cluster-format.md.
+// nothing is written to the log. See docs/internals/rollout.md.
 import { isQuorum } from '../../core/quorum.ts';
 import type { ClusterFormat, FinalizeResult, LocalFormat, MemberUpgrade, UpgradeService } from '../../ports/cluster-format.ts';
 import type { NodeService } from '../../ports/service.ts';

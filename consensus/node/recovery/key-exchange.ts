@@ -1,4 +1,4 @@
-// Requests pages of keys from the peers, and serves theirs (docs/internals/key-transfer.md).
+// Requests pages of keys from the peers, and serves theirs (docs/internals/key-index.md).
 
 import { KeysUnavailableError } from '../../ports/errors.ts';
 import { HIGHEST_ID, type KeyPage, type KeyRange, type KeyTransfer, whyInvalidPage } from '../../ports/key-transfer.ts';

@@ -1,4 +1,4 @@
-// Whether the key index of a partition may be served or erased (docs/internals/recovery.md#the-state-of-the-key-index).
+// Whether the key index of a partition may be served or erased (docs/internals/recovery.md).
 // The index itself records which keys it lacks.
 import type { KeyRange } from '../../ports/key-transfer.ts';
 import { assert } from '../../vocabulary/assert.ts';

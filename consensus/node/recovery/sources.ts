@@ -1,5 +1,5 @@
 // Chooses the peers that a recovery asks for entries, snapshots and keys, and remembers their failures
-// (docs/internals/recovery.md#sources). The callers decide what they need.
+// (docs/internals/recovery.md). The callers decide what they need.
 
 import { NoSpaceError } from '../../ports/errors.ts';
 import { type BrokenLinks, isLinkUp } from '../../vocabulary/fitness.ts';

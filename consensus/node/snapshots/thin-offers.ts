@@ -1,5 +1,5 @@
 // Decides whether a follower installs a thin snapshot, and fetches its keys afterwards. That is allowed only for keys
-// that a majority of the voters has flushed (docs/internals/key-transfer.md).
+// that a majority of the voters has flushed (docs/internals/key-index.md).
 import { isQuorum } from '../../core/quorum.ts';
 import type { NodeId, SnapshotInfo } from '../../vocabulary/types.ts';
 import type { PartitionContext } from '../background/context.ts';

@@ -1,4 +1,4 @@
-// The rules that a node enforces on a replay (docs/internals/replay.md), with real nodes in virtual time.
+// The rules that a node enforces on a replay (docs/internals/restores.md), with real nodes in virtual time.
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { Ledgerline, type OnBehalfOf } from '@ledgerline/client';
