@@ -6,6 +6,7 @@ import { CommandError, EXIT } from '../../shared/exit.ts';
 import type { BadLine } from '../formats/import-records.ts';
 import { AbsentIds } from '../records/absent-ids.ts';
 import type { ImportClient } from '../records/import-client.ts';
+import { checkKeyOrder, type IsSameRow, type Match } from '../records/key-order.ts';
 import { repeatsExported } from './exported-journal.ts';
 import { isScoped } from './grant-probe.ts';
 import { openAccounts, probeAccounts } from './import-accounts.ts';
@@ -13,11 +14,12 @@ import { checkFirstUses, missingAccounts, withNeededOverdrafts } from './missing
 import { surveyPostings } from './posting-groups.ts';
 import { postedTransfers } from './posting-rows.ts';
 import { PredictedDeclines } from './predicted-declines.ts';
+import { readTransaction } from './refund-planner.ts';
 import { previewRefunds } from './refund-preview.ts';
 import { ReversedRows } from './reversed-rows.ts';
 import { checkedRows, checkRows } from './row-check.ts';
 import type { RowFile, RowSettings } from './row-file.ts';
-import { type FileTransfer, legsText, transfersOf } from './transfer-rows.ts';
+import { type FileTransfer, type Leg, legsText, transfersOf } from './transfer-rows.ts';
 import { type CheckedFile, noTotals, probeTransfers, TransferSender, withTotals } from './transfer-sending.ts';
 
 /** The number of reads in flight. */
@@ -39,6 +41,9 @@ export async function checkTransfers(file: RowFile, settings: RowSettings, clien
   const options = { client, type: settings.type, force: settings.force };
   const predicted = new PredictedDeclines(file, options);
   const check = await checkRows({ ...file, records: () => reversed.survey(file) }, (view) => predicted.check(pass(view)), client);
+  await checkKeyOrder({ ...file, partition: file.accounts.partition }, client, (matches) =>
+    movesSameMoney(matches, checkedRows(file, pass), { file, client }),
+  );
   await reversed.findOriginals(file);
   const missing = await withNeededOverdrafts(unopened, reversed.ordered(checkedRows(file, pass)));
   if (settings.isDryRun && reversed.hasReversals)
@@ -65,6 +70,27 @@ export async function checkTransfers(file: RowFile, settings: RowSettings, clien
     });
   };
   return { check: { ...check, mismatched: check.mismatched + declinedRefunds }, send };
+}
+
+/** Compares the legs of a row with those of a transaction, unless that cannot be read. */
+async function movesSameMoney(
+  matches: readonly Match[],
+  rows: AsyncIterable<readonly FileTransfer[]>,
+  { file, client }: { readonly file: RowFile; readonly client: ImportClient },
+): Promise<IsSameRow> {
+  const byKey = new Map(matches.map(({ key }) => [key, '']));
+  for await (const items of rows) for (const row of items) if (byKey.has(row.key)) byKey.set(row.key, netText(row.legs));
+  return async ({ key, otherKey }) => {
+    const found = await readTransaction(otherKey, file, client);
+    return found?.status !== 'committed' || netText(found.legs) === byKey.get(key);
+  };
+}
+
+/** What each account gains, because a refund may have divided or reordered the legs of its row. */
+function netText(legs: readonly Leg[]): string {
+  const sums = new Map<string, bigint>();
+  for (const { from, to, amount } of legs) sums.set(from, (sums.get(from) ?? 0n) - amount).set(to, (sums.get(to) ?? 0n) + amount);
+  return [...sums].map(String).sort().join();
 }
 
 type Page = readonly (FileTransfer | BadLine)[];

@@ -2,14 +2,18 @@
 // often the command runs. They are blind writes, submitted in file order with a bounded number in flight. The whole
 // file is checked before anything is sent.
 
+import { isJson } from '../../../rpc/formats/transaction-json.ts';
+import { ignoring } from '../../shared/assets.ts';
 import type { Progress } from '../../shared/progress.ts';
 import { detectFormat, type FormatOptions, formatDescription } from '../formats/import-format.ts';
 import { type FileFormat, importRecords } from '../formats/import-records.ts';
 import type { ImportInput } from '../formats/import-source.ts';
 import type { ImportClient, ImportReporter, OnTotals } from './import-client.ts';
+import { keyParts } from './import-key.ts';
 import { type ImportPlan, planFor } from './import-plan.ts';
 import { Importer, type ImportTotals } from './import-sending.ts';
 import { RowCounts, surveyImport } from './import-survey.ts';
+import { checkKeyOrder, type Match } from './key-order.ts';
 import { MisreadRecords } from './misread-records.ts';
 
 /** The result of checking a file, before anything is sent. */
@@ -69,17 +73,32 @@ export async function sendRecords(
   { plan, fileFormat, counts }: PreparedImport,
   { client, onTotals }: { readonly client: ImportClient; readonly onTotals: OnTotals<ImportTotals> },
 ): Promise<void> {
+  const file = { ...plan, name: source.name, counts, records: () => importRecords(source.read(), fileFormat) };
+  await checkKeyOrder(file, client, async () => (match) => isSameRecord(match, plan, client));
   const started = performance.now();
   const totals: ImportTotals = { submitted: 0, committed: 0, duplicates: 0, notDurable: 0, bad: 0, summaries: 0 };
   const progress = await client.startProgress({ label: 'import', total: source.bytes, unit: 'bytes' });
   try {
     const committedBefore = await client.ledger.committedOffset({ partition: plan.partition, signal: client.signal });
-    const misread = new MisreadRecords({ ...plan, name: source.name, encoding: fileFormat.encoding, counts, keyPrefix: '', client });
+    const misread = new MisreadRecords({ ...file, encoding: fileFormat.encoding, keyPrefix: '', client });
     const records = misread.without(importRecords(withProgress(source, progress).read(), fileFormat));
     await new Importer(plan, { client, totals, file: source.name, counts, committedBefore }).run(records);
   } finally {
     progress.stop();
     onTotals({ ...totals, seconds: Math.round(performance.now() - started) / 1000 });
     if (totals.committed > 0) client.writes.markPartial();
+  }
+}
+
+/** Also true if the committed transaction does not show its key fields. */
+async function isSameRecord({ offset, parts, line }: Match, plan: ImportPlan, { ledger, signal }: ImportClient): Promise<boolean> {
+  const found = await ledger.get(offset, { partition: plan.partition, signal }).catch(ignoring('COMPACTED', 'FORBIDDEN'));
+  const data = Buffer.from(found?.data ?? []).toString();
+  if (!isJson(data)) return true;
+  try {
+    return keyParts({ kind: 'record', line, data, value: JSON.parse(data) }, plan.keyFields).every((part, at) => part === parts[at]);
+  } catch (error) {
+    if (error instanceof RangeError) return true;
+    throw error;
   }
 }
