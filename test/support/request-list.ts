@@ -122,7 +122,11 @@ const IMPORTS = [
   file('western.csv', latin1('id;amount\nM\xfcller-1;12,50\n'), [], NAMED_ENCODING),
   // This is `Kučera` in Windows-1250.
   file('czech.csv', latin1('id;amount\nKu\xe8era-1;12,50\n'), [], NAMED_ENCODING),
-  file('mapped.csv', 'id,from,to,units,date,tags,asset,description\nm-1,bank,shop,5,2024-01-10,a=1,EUR,rent\n', ['--transfers']),
+  file('mapped.csv', 'id,from,to,units,date,tags,asset,description\nm-1,bank,shop,5,2024-01-10,a=1,EUR,rent\n', [
+    '--transfers',
+    '--column',
+    'date=',
+  ]),
   file('refunds.csv', 'id,from,to,units,reverses\np,bank,shop,100,\nr,shop,bank,60,p\n', ['--transfers']),
 ];
 

@@ -19,8 +19,10 @@ import { previewRefunds } from './refund-preview.ts';
 import { ReversedRows } from './reversed-rows.ts';
 import { checkedRows, checkRows } from './row-check.ts';
 import type { RowFile, RowSettings } from './row-file.ts';
+import { splitAmounts, withoutSplitAmounts } from './split-amounts.ts';
 import { type FileTransfer, type Leg, legsText, transfersOf } from './transfer-rows.ts';
 import { type CheckedFile, noTotals, probeTransfers, TransferSender, withTotals } from './transfer-sending.ts';
+import { checkDatesMapped } from './unmapped-dates.ts';
 
 /** The number of reads in flight. */
 const READS_MAX = 64;
@@ -32,9 +34,10 @@ const EXPORTED_HINT = 'nothing was sent: remove the entries that came from `acco
 export async function checkTransfers(file: RowFile, settings: RowSettings, client: ImportClient): Promise<CheckedFile> {
   const reversed = new ReversedRows();
   const groups = settings.kind === 'postings' ? await surveyPostings(file) : undefined;
+  const split = await splitAmounts(file);
   const pass = (view: RowFile) =>
     withoutAbsentIds(
-      groups === undefined ? transfersOf(view) : postedTransfers(view, groups),
+      withoutSplitAmounts(groups === undefined ? transfersOf(view) : postedTransfers(view, groups), split, { file, client }),
       new AbsentIds(client, file.accounts.partition),
     );
   const unopened = settings.opensAccounts ? await missingAccounts(file) : [];
@@ -44,6 +47,7 @@ export async function checkTransfers(file: RowFile, settings: RowSettings, clien
   await checkKeyOrder({ ...file, partition: file.accounts.partition }, client, (matches) =>
     movesSameMoney(matches, checkedRows(file, pass), { file, client }),
   );
+  if (settings.kind === 'transfers') await checkDatesMapped(file, checkedRows(file, pass), client);
   await reversed.findOriginals(file);
   const missing = await withNeededOverdrafts(unopened, reversed.ordered(checkedRows(file, pass)));
   if (settings.isDryRun && reversed.hasReversals)

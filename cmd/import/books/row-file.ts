@@ -70,6 +70,8 @@ export interface RowFile extends Pick<ImportPlan, 'keyFields' | 'equalRows' | 's
   /** For messages. */
   readonly name: string;
   readonly isCsv: boolean;
+  /** The names of all columns in order, if commas separate them. */
+  readonly commaColumns: readonly string[];
   /** The program that wrote the file, if its header shows it. `export` is `accounts export`. */
   readonly origin: 'hledger' | 'export' | undefined;
   readonly isSigned: boolean;
@@ -148,6 +150,8 @@ export async function prepareRowFile(
     const file: RowFile = {
       ...{ ...plan, ...values, name: source.name, origin, counts, keyFields, columns, tagColumns, fieldsByFlag, accounts },
       isCsv: fileFormat.format === 'csv',
+      commaColumns:
+        fileFormat.format === 'csv' && fileFormat.layout.separator === ',' ? fileFormat.layout.columns.map(({ name }) => name) : [],
       definesCommodities: origin === 'hledger' || settings.opensAccounts,
       assets: new Assets(accounts, client.signal),
       currencies: new Currencies(),

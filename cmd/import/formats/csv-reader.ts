@@ -21,6 +21,8 @@ export interface CsvRow {
   readonly cells: readonly string[];
   /** The line on which the row starts. A quoted cell may span several lines. */
   readonly line: number;
+  /** The row as it is written. */
+  readonly raw: string;
 }
 
 export interface CsvStart {
@@ -81,7 +83,7 @@ function rowOf({ record, raw }: RawRow, { separator, line }: CsvStart): CsvRow {
   const isLoose = raw.startsWith('\ufeff') || (raw.includes('"') && record.some((cell) => KEPT_QUOTE.test(cell)));
   // `raw` has only the first byte of each separator.
   if (separator === ' ' ? PADDED_QUOTE.test(raw) : isLoose && Buffer.byteLength(separator) > 1) throw new BrokenRowError(line, UNBALANCED);
-  return { cells: isLoose ? looseCells(raw.replace(/^\ufeff/, ''), { separator, line }) : record, line };
+  return { cells: isLoose ? looseCells(raw.replace(/^\ufeff/, ''), { separator, line }) : record, line, raw };
 }
 
 /**

@@ -47,6 +47,8 @@ export interface ImportRecord {
   readonly value: unknown;
   /** The data to commit. For JSON it is the original text, so that no digit of an amount changes. */
   readonly data: string;
+  /** A CSV row as it is written, which shows its quotes. */
+  readonly raw?: string;
   /** The cells of a CSV row that has empty ones after the last column, and their number. */
   readonly padded?: { readonly cells: readonly string[]; readonly padding: number };
 }
@@ -276,7 +278,7 @@ function withoutTitles(rows: readonly CsvRow[], headerLine: number, { titles }: 
   );
 }
 
-function csvRecord({ cells, line }: CsvRow, columns: readonly Column[], paddingMax: number): ImportLine {
+function csvRecord({ cells, line, raw }: CsvRow, columns: readonly Column[], paddingMax: number): ImportLine {
   const padding = cells.length - columns.length;
   if (padding < 0 || padding > paddingMax || (padding > 0 && !isBlank({ cells: cells.slice(columns.length) }))) {
     const fix = padding < 0 ? '' : ' (quote a value that contains the separator, or add the missing column to the header)';
@@ -293,7 +295,7 @@ function csvRecord({ cells, line }: CsvRow, columns: readonly Column[], paddingM
     if (name === '__proto__') Object.defineProperty(value, name, { value: cell, enumerable: true });
     else value[name] = cell;
   }
-  return { kind: 'record', line, value, data: JSON.stringify(value), ...(padding > 0 && { padded: { cells, padding } }) };
+  return { kind: 'record', line, value, data: JSON.stringify(value), raw, ...(padding > 0 && { padded: { cells, padding } }) };
 }
 
 /** Maps the columns to their order in a repeated header. */

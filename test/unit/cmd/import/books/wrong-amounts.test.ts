@@ -33,7 +33,7 @@ test('an unquoted separator in an amount makes a bad line, even if the last colu
 
 test('a file whose rows all end in a separator is read', async () => {
   const { imports, balance } = stubBooks();
-  await imports(POINT, `${HEADER}a,bank,shop,12,500,\nb,bank,shop,3.00,,\n`);
+  await imports(POINT, `${HEADER.replace('memo', 'fee')}a,bank,shop,12,500,\nb,bank,shop,3.00,,\n`);
   await imports(POINT, 'id;from;to;amount;memo\nc;bank;shop;20;500;;\n');
   await imports(POINT, 'from,to,id,amount\nbank,shop,7,4.00,\nbank,shop,1008,12.50,\n');
   await imports(POINT, 'from,to,id,amount\nbank,shop,order:7,2,\n');
