@@ -46,14 +46,16 @@ const SEPARATORS = [',', ';', '\t', '|'] as const;
 const LINES_BEFORE_HEADER_MAX = 200;
 /** Maximum number of columns to list in a message. */
 const LISTED_COLUMNS_MAX = 12;
+/** A suggested key includes the amount, which is found by its name, or else by its first value. */
+const AMOUNT_NAME = /\b(?:amount|units|debit|credit|betrag|montant|importe?|bedrag)\b/i;
+const AMOUNT = /^\D{0,4}\d+(?:[.,' ]\d{3})*[.,]\d\d\D{0,4}$/;
 
 interface Candidate extends CsvRow {
   readonly separator: string;
 }
 
 /** A line that cannot be parsed with one of the separators. */
-interface BrokenLine {
-  readonly line: number;
+interface BrokenLine extends CsvStart {
   readonly text: string;
   readonly reason: string;
 }
@@ -89,7 +91,7 @@ export function findLayout(text: string, options: LayoutOptions): CsvLayout {
     return layoutOf(best, candidates, options);
   }
   checkStart(undefined);
-  throw noHeader(widest(candidates), options);
+  throw noHeader(candidates, options);
 }
 
 /** The start of each non-blank line, in bytes of UTF-8. */
@@ -113,7 +115,7 @@ function rowAt(bytes: Buffer, start: CsvStart): (Candidate | BrokenLine)[] {
   } catch (error) {
     if (!(error instanceof BrokenRowError)) throw error;
     const end = bytes.findIndex((byte) => byte === 0x0a || byte === 0x0d);
-    return [{ line: start.line, text: bytes.toString('utf8', 0, end === -1 ? undefined : end), reason: error.message }];
+    return [{ ...start, text: bytes.toString('utf8', 0, end === -1 ? undefined : end), reason: error.message }];
   }
 }
 
@@ -122,8 +124,11 @@ function checkNoneSkipped(attempts: readonly (Candidate | BrokenLine)[], first: 
   const names = options.headerLine === 0 ? [] : options.keyFields.filter((name) => name !== '*').map((name) => name.trim().toLowerCase());
   const isSplit = (line: number): boolean => attempts.some((row) => row.line === line && 'cells' in row && row.cells.length > 1);
   const hasName = (text: string): boolean => names.length === 0 || names.some((name) => text.toLowerCase().includes(name));
-  for (const { line, text, reason } of attempts.filter((attempt) => 'reason' in attempt)) {
-    if (line > (first?.line ?? line) || isSplit(line) || !hasName(text)) continue;
+  for (const { line, text, reason, separator } of attempts.filter((attempt) => 'reason' in attempt)) {
+    const cells = text.replaceAll('"', '').split(separator);
+    // Another separator may split a header too, at a character inside one of its cells.
+    const isHeader = line !== first?.line && names.length > 0 && names.every((name) => positionsOf(cells, name).length > 0);
+    if (line > (first?.line ?? line) || (!isHeader && (isSplit(line) || !hasName(text)))) continue;
     throw usageError(`${options.file}: line ${line}: ${reason}`, 'correct the line, or name the header with --header-line and --delimiter');
   }
 }
@@ -192,11 +197,15 @@ function withoutHeader(first: Candidate | undefined, options: LayoutOptions): Cs
   };
 }
 
-function noHeader(guess: Candidate | undefined, { file, keyFields }: LayoutOptions): CommandError {
+function noHeader(candidates: readonly Candidate[], { file, keyFields }: LayoutOptions): CommandError {
+  const guess = widest(candidates);
   const missing = keyFields.filter((name) => positionsOf(guess?.cells ?? [], name).length === 0);
   const names = (missing.length > 0 ? missing : keyFields).map((name) => `'${name}'`).join(', ');
   if (guess === undefined) return usageError(`${file}: no line has the column ${names}`, 'name the line of the header with --header-line');
-  const some = guess.cells.filter((cell) => cell.trim() !== '').slice(0, 3);
+  const sample = candidates.find(({ line, separator }) => line > guess.line && separator === guess.separator)?.cells ?? [];
+  const amounts = guess.cells.filter((cell) => AMOUNT_NAME.test(cell));
+  if (amounts.length === 0) amounts.push(...guess.cells.filter((_, at) => AMOUNT.test(sample[at] ?? '')).slice(0, 1));
+  const some = guess.cells.filter((cell) => cell.trim() !== '').filter((cell, at) => at < 3 || amounts.includes(cell));
   const flags = shellLine(some.flatMap((cell) => ['--key-field', cell.trim()]));
   return usageError(
     `${file}: no line has the column ${names}; line ${guess.line} has ${listed(guess.cells)}`,

@@ -177,3 +177,11 @@ test('the error for a missing key column lists the columns and suggests flags', 
   await assert.rejects(imported('id,n\n1,2\n', { lockField: ['account'] }), /line 1 has no column 'account'; it has id, n/);
   await assert.rejects(imported('No.,no\n1,2\n', { keyField: ['NO'] }), /'NO' may mean 'No\.' and 'no'/);
 });
+
+test('the suggested key fields include the amount', async () => {
+  const cases = [
+    ['Date,From,To,Text,Amount,Balance\n', /Date --key-field From --key-field To --key-field Amount$/],
+    ['Dag;Van;Naar;Munt;Som;Saldo\n05.01.2020;a;b;EUR;-1,50;9,00\n', /Dag --key-field Van --key-field Naar --key-field Som$/],
+  ] as const;
+  for (const [content, hint] of cases) await assert.rejects(imported(content), { hint });
+});

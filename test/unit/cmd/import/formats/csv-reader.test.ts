@@ -75,6 +75,12 @@ test('a header with such quotes is not passed over for a later one', async () =>
   await assert.rejects(imported('id,"K "E" M, B"\n1,a\nid,t\n2,b\n'), /line 1: a cell has unbalanced quotes/);
 });
 
+test('nor is it passed over if another separator splits it, as a title may be', async () => {
+  for (const header of ['id,\u00a0"K" E,\t"x"', '"ID","K "E" M, B"\tx,y', 'id,"K "E" M, B";x,y'])
+    await assert.rejects(imported(`${header}\n1,a,b\nid,t,u\n2,b,c\n`), /line 1: a cell has unbalanced quotes/, header);
+  assert.deepEqual((await imported('"Valid";"K, B"\nid;t\n2;b\n')).lines, ['2 {"id":"2","t":"b"}']);
+});
+
 // Each line of the fixture has a file of random odd cells and line endings, its key fields, and the keys and data that
 // the parser of 0.8.0 gave, or `null` if it refused the file.
 test('a file gives the keys and data of 0.8.0, or is refused', async () => {
