@@ -22,7 +22,8 @@ import type { RowFile, RowSettings } from './row-file.ts';
 import { splitAmounts, withoutSplitAmounts } from './split-amounts.ts';
 import { type FileTransfer, type Leg, legsText, transfersOf } from './transfer-rows.ts';
 import { type CheckedFile, noTotals, probeTransfers, TransferSender, withTotals } from './transfer-sending.ts';
-import { checkDatesMapped } from './unmapped-dates.ts';
+import { refuseUndatedRows, unmappedDateColumn } from './unmapped-dates.ts';
+import { previewUsedIds } from './used-id-preview.ts';
 
 /** The number of reads in flight. */
 const READS_MAX = 64;
@@ -34,6 +35,7 @@ const EXPORTED_HINT = 'nothing was sent: remove the entries that came from `acco
 export async function checkTransfers(file: RowFile, settings: RowSettings, client: ImportClient): Promise<CheckedFile> {
   const reversed = new ReversedRows();
   const groups = settings.kind === 'postings' ? await surveyPostings(file) : undefined;
+  const dateColumn = settings.kind === 'transfers' ? await unmappedDateColumn(file) : undefined;
   const split = await splitAmounts(file);
   const pass = (view: RowFile) =>
     withoutAbsentIds(
@@ -47,7 +49,7 @@ export async function checkTransfers(file: RowFile, settings: RowSettings, clien
   await checkKeyOrder({ ...file, partition: file.accounts.partition }, client, (matches) =>
     movesSameMoney(matches, checkedRows(file, pass), { file, client }),
   );
-  if (settings.kind === 'transfers') await checkDatesMapped(file, checkedRows(file, pass), client);
+  if (dateColumn !== undefined) await refuseUndatedRows(dateColumn, checkedRows(file, pass), { file, client });
   await reversed.findOriginals(file);
   const missing = await withNeededOverdrafts(unopened, reversed.ordered(checkedRows(file, pass)));
   if (settings.isDryRun && reversed.hasReversals)
@@ -58,6 +60,9 @@ export async function checkTransfers(file: RowFile, settings: RowSettings, clien
   }
   if (file.origin === 'hledger' && file.keyFields[0]?.name === 'txnidx') await checkPositions(file, checkedRows(file, pass), client);
   if (missing.length > 0 && !file.skipBad) await checkFirstUses(missing, checkedRows(file, pass), { file, signal: client.signal });
+  const used = settings.isDryRun
+    ? await previewUsedIds(checkedRows(file, pass), { ...options, file, predicted })
+    : { skipped: 0, declined: 0 };
   const declinedRefunds =
     settings.isDryRun && reversed.hasReversals ? await previewRefunds(checkedRows(file, pass), { file, reversed, predicted, client }) : 0;
   const assets = [...new Set(missing.map(({ account }) => account.asset))].join(', ');
@@ -73,7 +78,8 @@ export async function checkTransfers(file: RowFile, settings: RowSettings, clien
       await new TransferSender(file, { predicted, reversed }, { ...options, totals }).run(checkedRows(view, pass));
     });
   };
-  return { check: { ...check, mismatched: check.mismatched + declinedRefunds }, send };
+  const mismatched = check.mismatched + declinedRefunds + used.declined;
+  return { check: { rows: check.rows - used.skipped, bad: check.bad + used.skipped, mismatched }, send };
 }
 
 /** Compares the legs of a row with those of a transaction, unless that cannot be read. */

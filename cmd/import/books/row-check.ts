@@ -66,8 +66,8 @@ export async function checkRows(file: RowFile, pass: RowPass<ValidRow>, { note }
     }
   }
   for (const [loss, line] of losses) note(`warning: ${file.name}: from line ${line}: ${loss}`);
-  if (found.rows + found.bad === 0) note(`warning: ${file.name} has no rows`);
-  else for (const warning of absent.warnings([...names])) note(`warning: ${warning}`);
+  if (found.rows + found.bad > 0) for (const warning of absent.warnings([...names])) note(`warning: ${warning}`);
+  else note(file.hasOmitted() ? `every row of ${file.name} is already imported` : `warning: ${file.name} has no rows`);
   const ignored = ignoredFields([...names], file);
   if (ignored.length > 0) note(`ignored ${file.isCsv ? 'columns' : 'fields'}: ${ignored.join(', ')}`);
   if (first === undefined || file.skipBad) return found;

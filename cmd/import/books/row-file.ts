@@ -91,6 +91,8 @@ export interface RowFile extends Pick<ImportPlan, 'keyFields' | 'equalRows' | 's
   readonly currencies: Currencies;
   /** Starts a new pass. */
   readonly records: () => AsyncIterable<readonly ImportLine[]>;
+  /** Whether a pass has omitted a record, because it was imported in another encoding. */
+  readonly hasOmitted: () => boolean;
   /** Runs `pass` with a view of the file whose reads move a progress bar. */
   readonly withProgress: (pass: (file: RowFile) => Promise<void>) => Promise<void>;
 }
@@ -156,6 +158,7 @@ export async function prepareRowFile(
       assets: new Assets(accounts, client.signal),
       currencies: new Currencies(),
       records: recordsIn(source),
+      hasOmitted: () => misread.hasOmitted,
       async withProgress(pass) {
         const progress = await client.startProgress({ label: 'import', total: source.bytes, unit: 'bytes' });
         await pass({ ...file, records: recordsIn(withProgress(source, progress)) }).finally(() => progress.stop());

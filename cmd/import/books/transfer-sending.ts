@@ -7,6 +7,7 @@ import { ignoring } from '../../shared/assets.ts';
 import { CommandError, describeError } from '../../shared/exit.ts';
 import type { ImportClient, OnTotals } from '../records/import-client.ts';
 import { RERUN } from '../records/import-sending.ts';
+import { reusedKeyHint } from '../records/reused-key.ts';
 import { DependentRows } from './dependent-rows.ts';
 import { checkProbe, EXPIRED } from './grant-probe.ts';
 import { isUnused, type PredictedDecline, type PredictedDeclines } from './predicted-declines.ts';
@@ -17,7 +18,7 @@ import type { RowFile } from './row-file.ts';
 import { type FileTransfer, type RequestOptions, requestOf } from './transfer-rows.ts';
 
 /** The error codes for a row whose id was already used by another transaction, or was voided by `resolve`. */
-const TAKEN_ID_CODES = ['KEY_REUSED', 'VOID'];
+export const TAKEN_ID_CODES = ['KEY_REUSED', 'VOID'];
 
 export interface DeclinedRow {
   readonly line: number;
@@ -242,7 +243,7 @@ export class TransferSender {
     this.#dependents.invalidate();
     const failures = chunk.flatMap((row, at) => this.#count(row, defined(results[at], 'a result for each row')) ?? []);
     const failure = failures.find(({ error }) => error.outcome === 'unknown') ?? failures[0];
-    if (failure !== undefined) throw this.#failure(failure.row, failure.error);
+    if (failure !== undefined) throw rowFailure(failure.row, failure.error, this.#file);
   }
 
   /** Adds the row's result to the totals. Returns the failure if it must stop the import. */
@@ -266,15 +267,16 @@ export class TransferSender {
     client.note(`skipped ${this.#file.name}: line ${row.line}: ${error.code}: ${error.message}`);
     return undefined;
   }
+}
 
-  #failure({ line }: FileTransfer, error: LedgerlineError): CommandError {
-    const { code, message, hint, exit } = describeError(error);
-    const rerun = 'run the same command again: it skips the committed rows, and continues in file order';
-    const next = TAKEN_ID_CODES.includes(code)
-      ? `${hint}. A rerun needs the same --force, --tag and date flags as the first run, and the same --column description. Date flags include --time-zone and LEDGERLINE_TIME_ZONE. A row that was imported without --transfers has moved no money. Correct the row and run the same command again, or skip such rows with --skip-bad. Another --key-prefix posts every row again, so pass it only if the ids are those of another file`
-      : error.outcome === 'unknown' || ['DEADLINE', 'ABORTED'].includes(code)
-        ? rerun
-        : `${hint}. Then ${rerun}`;
-    return new CommandError(`${this.#file.name}: line ${line}: ${message}`, { exit, code, hint: next, cause: error });
-  }
+/** The error with which a row stops the import. */
+export function rowFailure({ line }: FileTransfer, error: LedgerlineError, { name, accounts }: RowFile): CommandError {
+  const { code, message, hint, exit } = describeError(error);
+  const rerun = 'run the same command again: it skips the committed rows, and continues in file order';
+  const next = TAKEN_ID_CODES.includes(code)
+    ? `${reusedKeyHint(error, accounts.partition) ?? hint}. A rerun also needs the same --force, --tag and date flags, and the same --column description. Date flags include --time-zone and LEDGERLINE_TIME_ZONE. A row that was imported without --transfers has moved no money. Correct the row and run the same command again, or skip such rows with --skip-bad. Another --key-prefix posts every row again, so pass it only if the ids are those of another file`
+    : error.outcome === 'unknown' || ['DEADLINE', 'ABORTED'].includes(code)
+      ? rerun
+      : `${hint}. Then ${rerun}`;
+  return new CommandError(`${name}: line ${line}: ${message}`, { exit, code, hint: next, cause: error });
 }

@@ -19,10 +19,12 @@ const DATE_NAMES = [
   /^(?:(?:buchungs|valuta)?datum|buchungstag|valuta|wertstellung|fecha)$/,
 ];
 
-/** Throws a usage error at the first row with an unused key. */
-export async function checkDatesMapped(file: RowFile, rows: AsyncIterable<readonly FileTransfer[]>, client: ImportClient): Promise<void> {
-  const name = file.columns.has('date') ? undefined : await dateColumnOf(file);
-  if (name === undefined) return;
+/** Throws a usage error at the first row with an unused key. `name` comes from `unmappedDateColumn`. */
+export async function refuseUndatedRows(
+  name: string,
+  rows: AsyncIterable<readonly FileTransfer[]>,
+  { file, client }: { readonly file: RowFile; readonly client: ImportClient },
+): Promise<void> {
   for await (const items of rows)
     for (let at = 0; at < items.length; at += LOOKUPS_IN_FLIGHT_MAX) {
       const page = items.slice(at, at + LOOKUPS_IN_FLIGHT_MAX);
@@ -35,7 +37,9 @@ export async function checkDatesMapped(file: RowFile, rows: AsyncIterable<readon
     }
 }
 
-async function dateColumnOf(file: RowFile): Promise<string | undefined> {
+/** The column that seems to have the value dates, unless the user has mapped one or turned them off. */
+export async function unmappedDateColumn(file: RowFile): Promise<string | undefined> {
+  if (file.columns.has('date')) return undefined;
   const used = [...file.columns.values(), ...file.tagColumns.values()].flatMap((field) => field?.name ?? []);
   let searched = 0;
   for await (const items of file.records())

@@ -9,6 +9,7 @@ import type { ImportClient } from './import-client.ts';
 import { withoutPadding } from './import-key.ts';
 import { type ImportPlan, transactionOf } from './import-plan.ts';
 import type { RowCounts } from './import-survey.ts';
+import { reusedKeyHint } from './reused-key.ts';
 
 /**
  * A record that exceeds this fraction of a cluster limit is sent with nothing else in flight, so that no later record
@@ -167,7 +168,7 @@ export class Importer {
     const isBadLine = ['TOO_LARGE', 'TOO_MANY_LOCKS', 'KEY_REUSED', 'VOID', 'INVALID'].includes(report.code);
     if (isBadLine) {
       // It may be the same payment in a different format. Under a new key it would be committed twice.
-      const advice = report.code === 'KEY_REUSED' ? ` (${report.hint})` : '';
+      const advice = report.code === 'KEY_REUSED' ? ` (${reusedKeyHint(error, this.#plan.partition) ?? report.hint})` : '';
       this.#handleBad(line, { reason: `${report.code}: ${report.message}${advice}` });
       return;
     }

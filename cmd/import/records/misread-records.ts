@@ -45,6 +45,11 @@ export class MisreadRecords {
     this.#options = options;
   }
 
+  /** Whether a pass has omitted a record. */
+  get hasOmitted(): boolean {
+    return this.#reported > 0;
+  }
+
   /** One pass over the file, without those records. */
   async *without(records: AsyncIterable<readonly ImportLine[]>): AsyncGenerator<readonly ImportLine[]> {
     for await (const items of records) {

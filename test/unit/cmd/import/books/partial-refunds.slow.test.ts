@@ -126,8 +126,14 @@ test('`leg` is an ignored column only outside an export', async (context) => {
   const { load, out } = await setUp(context);
   await load('--transfers', CSV);
   for (const format of ['csv', 'ndjson'])
-    assert.doesNotMatch((await load('--postings --dry-run', await out(`accounts export -o ${format}`))).notes, /ignored.*\bleg\b/);
-  assert.match((await load('--postings --dry-run', postings(PAY).replaceAll('"other"', '"leg"'))).notes, /ignored fields: leg/);
+    assert.doesNotMatch(
+      (await load('--postings --dry-run --key-prefix copy:', await out(`accounts export -o ${format}`))).notes,
+      /ignored.*\bleg\b/,
+    );
+  assert.match(
+    (await load('--postings --dry-run --key-prefix copy:', postings(PAY).replaceAll('"other"', '"leg"'))).notes,
+    /ignored fields: leg/,
+  );
 });
 
 test('a scoped caller imports a refund', async (context) => {
