@@ -5,6 +5,7 @@ import type * as z from 'zod';
 import { messageOf } from '../../consensus/vocabulary/message-of.ts';
 import { CommandError, EXIT } from '../shared/exit.ts';
 import { redacted, redactedUrl } from '../shared/redact.ts';
+import { lineEndProblem } from '../shared/yaml-line-ends.ts';
 import { adviceForKey } from './config-causes.ts';
 
 /** An invalid value is truncated to this many characters in an error message. */
@@ -27,10 +28,11 @@ export function parseDocument(text: string, file: string, keys = 'node and clust
     document = parse(text, { logLevel: 'error' });
   } catch (cause) {
     const origin = cause instanceof YAMLParseError ? `:${cause.linePos?.[0].line ?? 1}` : '';
-    throw configError(`${file}${origin}: not YAML or JSON: ${syntaxErrorText(cause, text)}`, cause);
+    throw configError(`${file}${origin}: not YAML or JSON: ${lineEndProblem(text) ?? syntaxErrorText(cause, text)}`, cause);
   }
   if (typeof document !== 'object' || document === null || Array.isArray(document)) {
-    throw configError(`${file}: expected the keys ${keys}, found ${document === null ? 'nothing' : typeof document}`);
+    const found = document === null ? 'nothing' : typeof document;
+    throw configError(`${file}: ${lineEndProblem(text) ?? `expected the keys ${keys}, found ${found}`}`);
   }
   return document as Record<string, unknown>;
 }

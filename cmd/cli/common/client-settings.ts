@@ -8,6 +8,7 @@ import type { TlsOptions } from '@ledgerline/client';
 import { readTextFile } from '../../../log/disk/text-file.ts';
 import { usageError } from '../../shared/exit.ts';
 import { pathOf } from '../../shared/paths.ts';
+import { lineEndProblem } from '../../shared/yaml-line-ends.ts';
 import { OUTPUT_FORMATS, type OutputFormat } from './render.ts';
 
 export const DEFAULT_URL = 'ledgerline://127.0.0.1:7401,127.0.0.1:7402,127.0.0.1:7403';
@@ -122,16 +123,18 @@ async function readClientConfig(requested: string | undefined, env: NodeJS.Proce
   if (path === undefined || (requested === undefined && !existsSync(path))) return { path: '', values: {}, tls: {} };
   const hint = 'a client configuration has the keys url, timeout and output, each a string, and tls with ca, certificate and key';
   let document: unknown;
+  let text = '';
   try {
     // When bundled, a CommonJS package has only a default export.
     const { default: yaml } = await import('yaml');
-    document = yaml.parse(await readTextFile(path));
+    text = await readTextFile(path);
+    document = yaml.parse(text);
   } catch (cause) {
     const message = cause instanceof Error ? (cause.message.split('\n')[0] ?? '') : String(cause);
-    throw usageError(`${path}: cannot be read: ${message}`, hint);
+    throw usageError(`${path}: cannot be read: ${lineEndProblem(text) ?? message}`, hint);
   }
   if (typeof document !== 'object' || document === null || Array.isArray(document)) {
-    throw usageError(`${path}: expected the keys url, timeout, output`, hint);
+    throw usageError(`${path}: ${lineEndProblem(text) ?? 'expected the keys url, timeout, output'}`, hint);
   }
   const { tls = {}, ...others } = document as Readonly<Record<string, unknown>>;
   if (typeof tls !== 'object' || tls === null) throw usageError(`${path}: tls: expected the keys ca, certificate and key`, hint);

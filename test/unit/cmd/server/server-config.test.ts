@@ -265,6 +265,7 @@ test('a file is UTF-8, and a data directory with a garbled name stays in use', a
   for (const encoding of ['utf-16le', 'utf-16be'])
     for (const addBOM of [true, false]) await assert.rejects(dataOf(iconv.encode(text, encoding, { addBOM })), /save the file as UTF-8/);
   await assert.rejects(dataOf(iconv.encode(text, 'windows-1252')), /n1\.yaml: cannot be read: line 2 is not UTF-8: save the file as UTF-8/);
+  await assert.rejects(dataOf(Buffer.from(text.replaceAll('\n', '\r'))), /lines end with CR alone: save the file with LF or CRLF/);
   // Versions before 0.1.0 created the directory under a garbled name, and the node must keep using it.
   await mkdir(join(directory, 'comptabilit\ufffd'));
   assert.equal(await dataOf(Buffer.from(text)), join(directory, 'comptabilit\ufffd'));
