@@ -8,7 +8,7 @@ export { CHOOSE_PARTITION, findPartition, hasAccounts } from './accounts/default
 export { wasRestoredPaused } from './admin/pause-status.ts';
 export { replayBatch } from './admin/replay.ts';
 export type { RetiredOptions } from './api/api-connect.ts';
-export { EARLIER_ATTEMPT, isPauseError, keyReusedHint, NEW_ATTEMPT } from './api/errors.ts';
+export { EARLIER_ATTEMPT, isDrillError, isPauseError, keyReusedHint, NEW_ATTEMPT } from './api/errors.ts';
 export { StoreTimeoutError } from './api/store-timeout-error.ts';
 export { sleep } from './cluster/backoff.ts';
 export { CHANNEL_OPTIONS, NodeConnection, TransportError } from './cluster/connection.ts';

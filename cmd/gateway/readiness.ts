@@ -1,6 +1,7 @@
 // Whether the gateway can reach its cluster, for `/readyz`. One responding node is enough: without a quorum, the status
 // and the console are still needed, and another gateway would do no better.
 import type { Ledgerline } from '@ledgerline/client';
+import { isDrillError } from '@ledgerline/client/internal';
 import type { Logger } from 'pino';
 import { within } from '../../consensus/waits/within.ts';
 import { describeError } from '../shared/exit.ts';
@@ -68,7 +69,8 @@ export class Readiness {
   #fail(code: string, reason: string): void {
     if (code === this.#state || this.#isClosed) return;
     this.#state = code;
-    const next = code === 'WRONG_CLUSTER' ? 'reconcile recent payments, then restart the gateway' : 'check the nodes, --url and --tls-*';
+    const isReplaced = code === 'WRONG_CLUSTER' && !isDrillError({ code, message: reason });
+    const next = isReplaced ? 'reconcile recent payments, then restart the gateway' : 'check the nodes, --url and --tls-*';
     this.#log.error({ event: 'cluster-unavailable', code, reason, next }, 'cannot use the cluster');
   }
 }

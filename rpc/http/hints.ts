@@ -5,6 +5,7 @@ import {
   CHOOSE_PARTITION,
   COMPACTED_ATTEMPT_HINT,
   EARLIER_ATTEMPT,
+  isDrillError,
   isInvalidRefund,
   isPauseError,
   keyReusedHint,
@@ -112,6 +113,7 @@ function generalHint(error: LedgerlineError, partition: number): string | undefi
     case 'UNREACHABLE':
       return `${RETRY_READ}. If this persists, check that the nodes are running and that the gateway can reach them`;
     case 'WRONG_CLUSTER':
+      if (isDrillError(error)) return "correct the gateway's --url: it needs ?drill=true for a drill, and for no other cluster";
       return 'the cluster was restored or replaced: restart the gateway, and check which recent transactions the new log has';
     case 'VERSION_SKEW':
       return 'upgrade the older of the gateway and the nodes';

@@ -123,6 +123,9 @@ const UNKNOWN_HINT = 'the transaction may be in the log: submit it again with `k
 
 const PAUSED_HINT = 'try again once an admin has reconciled the restored cluster and resumed it';
 
+const DRILL_HINT =
+  'add ?drill=true to the URL to use a drill, and omit it for any other cluster. Production must not use the addresses of a drill';
+
 const PROXY_HINT = 'give the proxy a certificate with the role that the message names. Do not change the role of its caller';
 /** The denials whose meaning differs from that of FORBIDDEN in general. */
 const DENIAL_MEANINGS: Partial<Record<Denial, Meaning>> = {
@@ -149,6 +152,11 @@ export function isOutOfScope({ denial }: { readonly denial?: Denial | undefined 
 /** Whether a call was refused until its deadline because the cluster is paused. */
 export function isPauseError({ code, message }: { readonly code: string; readonly message: string }): boolean {
   return code === 'OVERLOADED' && message.includes(PAUSED_DETAIL);
+}
+
+/** Whether a node has refused a client because only one of the two belongs to a drill. */
+export function isDrillError({ code, message }: { readonly code: string; readonly message: string }): boolean {
+  return code === 'WRONG_CLUSTER' && message.includes('?drill=true');
 }
 
 /** `committed` describes how to read the transaction that has the key. */
@@ -265,7 +273,8 @@ export class LedgerlineError extends Error {
     if (code === 'FORBIDDEN') this.denial = details.denial ?? (details.cause as ErrorDetails | undefined)?.denial ?? 'role';
     const meaning = (this.denial && DENIAL_MEANINGS[this.denial]) ?? MEANINGS[code];
     this.retryable = meaning.retryable;
-    this.hint = hintOf(code, meaning, isPauseError(this) ? { ...details, hint: PAUSED_HINT } : details);
+    const hint = isPauseError(this) ? PAUSED_HINT : isDrillError(this) ? DRILL_HINT : undefined;
+    this.hint = hintOf(code, meaning, hint === undefined ? details : { ...details, hint });
     this.attempts = details.attempts ?? 0;
     this.key = details.key;
     this.lock = details.lock;
