@@ -101,7 +101,9 @@ export class Faults {
 
   #droppingReply(reply: SubmitReply): SubmitReply {
     return (position, result, isVoid) => {
-      reply(position, result.kind === 'committed' && this.#shouldDrop(result) ? LOST : result, isVoid);
+      const isDecline = result.kind === 'refused' && result.code === 'DECLINED';
+      const isDropped = result.kind === 'committed' ? this.#shouldDrop(result) : isDecline && this.#dropAllDepth > 0;
+      reply(position, isDropped ? LOST : result, isVoid);
     };
   }
 
