@@ -4,7 +4,8 @@ package ledgerline
 
 import "encoding/json"
 
-// Setting is a part of an account that a request can replace or remove. The zero value keeps the current or default one.
+// Setting is a part of an account that a request can replace or remove. Its zero value keeps the current or default
+// one.
 type Setting[T any] struct {
 	value  *T
 	isNone bool

@@ -128,7 +128,7 @@ function changedBudgets({ budget, budgetGroups }: OperationOf<'open' | 'update'>
   return { ...budgets, groups };
 }
 
-/** A count that stays is advanced in the old zone, and then in the new one, so the transaction cannot reset it again. */
+/** A count that stays is advanced in the old zone and then in the new one, so the transaction cannot reset it again. */
 function countsFor(budget: Budget, { budgets, offset }: Before, context: RuleContext): Count[] {
   return periodsOf(budget).map((period) => {
     const start = context.calendar.startOf(period, budget.timeZone);

@@ -11,6 +11,7 @@ export const BUDGET_BUGS = {
     file: DRAFT,
     find: 'since <= placedAt;',
     replace: 'true;',
+    simulator: ['accounts'],
     unit: MODEL,
   },
   'hold-returns-to-new-group': {
@@ -32,6 +33,8 @@ export const BUDGET_BUGS = {
     file: 'consensus/accounts/pending-accounts.js',
     find: 'this.#accounts.supersede(group.number, group, offset);',
     replace: ';',
+    simulator: ['accounts'],
+    chaos: { anomalies: ['limit-exceeded'], hasAssertions: false },
     unit: MODEL,
   },
   'sources-ignore-earlier-sources': {
@@ -53,6 +56,7 @@ export const BUDGET_BUGS = {
     file: RULES,
     find: 'start > count.start ?',
     replace: 'start !== count.start ?',
+    simulator: ['accounts'],
     unit: MODEL,
   },
   'snapshot-loses-counts': {
@@ -68,6 +72,7 @@ export const BUDGET_BUGS = {
         replace: 'import { assetOf, decodeSettings, withCounts }',
       },
     ],
+    simulator: ['accounts'],
     unit: MODEL,
   },
   'replay-counts-now': {

@@ -47,8 +47,8 @@ export const CARD_BUGS = {
   'increase-checks-the-total': {
     story: 'An increase is checked like a new hold of the whole amount, which counts the held part twice.',
     file: HOLD_RULES,
-    find: 'draft.accountAt(held.to), by)',
-    replace: 'draft.accountAt(held.to), amount)',
+    find: 'draft.accountAt(held.to), by,',
+    replace: 'draft.accountAt(held.to), amount,',
     simulator: ['accounts'],
   },
   'increments-do-not-commute': {
@@ -73,15 +73,15 @@ export const CARD_BUGS = {
   'declined-increase-changes-the-hold': {
     story: 'A declined increase has already changed the hold on the leader.',
     file: HOLD_RULES,
-    find: 'by) : undefined;',
-    replace: 'by) : undefined;\nif (failure !== undefined) held.amount = amount;',
+    find: 'by, context) : undefined;',
+    replace: 'by, context) : undefined;\nif (failure !== undefined) held.amount = amount;',
     simulator: ['accounts'],
   },
   'decrease-declined-for-status': {
     story: 'The hold of a frozen or closed account cannot be reduced.',
     file: HOLD_RULES,
-    find: 'by) : undefined;',
-    replace: 'by) : checkMovement(draft.accountAt(held.from), draft.accountAt(held.to), 0n);',
+    find: 'by, context) : undefined;',
+    replace: 'by, context) : checkMovement(draft.accountAt(held.from), draft.accountAt(held.to), 0n);',
     simulator: ['accounts'],
   },
   'decrease-beyond-the-hold': {
@@ -129,15 +129,15 @@ export const CARD_BUGS = {
   'checked-excess-not-checked': {
     story: 'A checked excess overdraws the account.',
     file: HOLD_RULES,
-    find: 'amount - held.amount, { force, grant })',
-    replace: 'amount - held.amount, { force: true })',
+    find: 'checkSpending(from, to, excess, context)',
+    replace: 'checkMovement(from, to, excess, { force: true })',
     simulator: ['accounts'],
   },
   'excess-checks-the-held-part': {
     story: 'The held part of a capture with an excess is checked against the limits again.',
     file: HOLD_RULES,
-    find: 'amount - held.amount, { force, grant })',
-    replace: 'amount, { force, grant })',
+    find: 'checkSpending(from, to, excess, context)',
+    replace: 'checkSpending(from, to, amount, context)',
     simulator: ['accounts'],
   },
   'failed-excess-posts-the-held-part': {
@@ -151,8 +151,8 @@ export const CARD_BUGS = {
   'forced-excess-checked': {
     story: 'A forced excess is declined for a limit or a freeze.',
     file: HOLD_RULES,
-    find: 'amount - held.amount, { force, grant })',
-    replace: 'amount - held.amount)',
+    find: 'excess, { force, grant })',
+    replace: 'excess)',
     simulator: ['accounts'],
   },
   'forced-capture-not-marked': {

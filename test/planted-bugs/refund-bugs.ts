@@ -26,8 +26,8 @@ export const REFUND_BUGS = {
   'source-ignores-keep': {
     story: 'A source gives the money that it should keep.',
     file: LEGS,
-    find: 'clamp(atMost, missing), keep)',
-    replace: 'clamp(atMost, missing))',
+    find: 'clamp(atMost, wanted), keep)',
+    replace: 'clamp(atMost, wanted))',
     simulator: ['accounts'],
   },
   'refunds-of-one-call-counted-apart': {

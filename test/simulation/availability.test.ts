@@ -8,7 +8,8 @@ import { runSeeds } from './seeds.ts';
 import type { SimulationResult } from './simulation.ts';
 import { seedsWith, take } from './traits.ts';
 
-const SEEDS = runsOf(60);
+/** The quick size has enough histories for every shape of cluster. */
+const SEEDS = runsOf(60, { quick: 12 });
 
 test('a sick minority stops no caller, and equally sick nodes keep their leaders and readers', async () => {
   const results: SimulationResult[] = [];

@@ -36,7 +36,7 @@ export async function authorise(accounts: Accounts, request: Authorisation, pref
 }
 
 /**
- * Up to version 0.8.0, this recipe placed the hold on an account for the day. Repeating that request returns its result,
+ * Up to 0.8.0, this recipe placed the hold on an account for the day. Repeating that request returns its result,
  * and cannot place a hold, because the key is used.
  */
 async function repeatEarlierHold<T>(error: unknown, { user, at }: Authorisation, place: (to: string) => Promise<T>) {

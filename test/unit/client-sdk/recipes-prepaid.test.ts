@@ -1,4 +1,4 @@
-// Runs the code of docs/recipes/prepaid-credit.md on a ledger in memory: its order of payment, expiry, races and crashes.
+// Runs the code of docs/recipes/prepaid-credit.md in memory: its order of payment, expiry, races and crashes.
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { Ledgerline } from '@ledgerline/client';
@@ -10,7 +10,7 @@ import { documentedRights, funded, PREFIX, RUN_AT } from '../../support/recipe-s
 const HOUR_MS = 3_600_000;
 const [user, PROMO, CASH] = ['ann', 'wallets:ann:promo', 'wallets:ann:cash'];
 
-/** Ann has 10.00 in cash, and 5.00 of promotional credit for an hour. A reservation lasts two hours. All calls are scoped. */
+/** Ann has 10.00 in cash, and 5.00 of promotional credit for an hour. A reservation lasts two. Calls are scoped. */
 async function start(context: TestContext) {
   const testing = await memoryLedger({ startTime: RUN_AT });
   const ledger = await Ledgerline.connect(testing.url, { onBehalfOf: { name: 'service', role: 'scoped' } });

@@ -355,6 +355,7 @@ describe('a view', () => {
 
   test('starts again from the state if the log has a hole', async () => {
     for (const value of '1234567') await put('a', value);
+    compactTo(1);
     for (const node of world.cluster.nodes.values()) node.hole = { from: 4, to: 6 };
     await using view = open(memoryStore<string>(), { applyState });
     assert.deepEqual(await view.read(rowsOf), { a: '7', applied: '0' });

@@ -4,7 +4,9 @@ import { test } from 'node:test';
 import type { WireAccountOperation } from '#protocol';
 import { originalOperations } from '../../../../cmd/restore/reconcile/requests.ts';
 import { type Change, UNKNOWN_ID } from '../../../../cmd/restore/source/logged-changes.ts';
+import { Ledger } from '../../../../consensus/ledger/ledger.ts';
 import { named, opening, writeOf } from '../../../support/described-writes.ts';
+import { logInFormat2 } from '../../../support/format-2-writer.ts';
 import { ReplaySite } from '../../../support/replay-site.ts';
 
 const LEG = { kind: 'leg', from: 'a', to: 'b', amount: 1n } as const;
@@ -20,6 +22,7 @@ function idsOf(changes: readonly Change[] | undefined): string[] | undefined {
 }
 
 test('the account of an update is named only if the log or the content hash proves it', async () => {
+  using _writer = { [Symbol.dispose]: logInFormat2(Ledger.prototype) };
   await using site = await ReplaySite.started(2);
   for (const [operations, logged, hashed] of [
     [[update('a')], ['a'], ['a']],

@@ -1,5 +1,5 @@
-// The invariants of budgets in random histories: a leader agrees with the naive model through daylight saving time, clock
-// corrections, changes of leadership, missing zones and the pause, and other nodes store the same counts.
+// The invariants of budgets in random histories: a leader agrees with the naive model through daylight saving time,
+// clock corrections, changes of leadership, missing zones and the pause, and other nodes store the same counts.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Random } from '../../../../cmd/shared/random.ts';

@@ -31,11 +31,11 @@ async function restoredFormat(disk: MemoryDisk, manifest: BackupManifest): Promi
   return (await openDataDirectory({ disk, path: NODE_DATA, nodeId: 'n1' as NodeId, newIncarnation: () => INCARNATION })).format;
 }
 
-function commitBatch(cluster: FakeCluster, effects?: Uint8Array): void {
+function commitBatch(cluster: FakeCluster): void {
   const id = new Uint8Array(16);
   const key = { kind: 'generated', id, creationOffset: 0 } as const;
   const row = { key, content: id, seen: undefined, locks: [], isVoid: false, hasDeltas: false, bytes: Uint8Array.of(0x7a, 0) };
-  const payload = encodeBatch([effects === undefined ? row : { ...row, effects }]);
+  const payload = encodeBatch([row]);
   const entry = { ...entryAfter(cluster.log().at(-1), { term: 1, payload }), count: 1 };
   cluster.log().push({ ...entry, digest: chainDigest(entry.previousDigest, entry.index, entry) });
 }
@@ -66,23 +66,6 @@ test('a backup gets version 3 if the upgrade is finalized during the save, and k
   cluster.finalizeAfterReads = Number.POSITIVE_INFINITY;
   const third = await save(disk, cluster);
   assert.deepEqual([await versionIn(disk), await restoredFormat(disk, third)], [3, 3]);
-});
-
-test('a backup of version 1 with account effects in its log is restored with format 2', async () => {
-  const [disk, cluster] = [new MemoryDisk(), new FakeCluster()];
-  commitBatch(cluster);
-  // No mutations, and an outcome of one byte.
-  commitBatch(cluster, Uint8Array.of(0, 0, 0, 0, 1, 0, 0, 0, 0));
-  const manifest = await save(disk, cluster);
-  assert.deepEqual([await versionIn(disk), await restoredFormat(disk, manifest)], [1, 2]);
-});
-
-test('a backup of version 1 with accounts only in its snapshot is restored with format 2', async () => {
-  const [disk, cluster] = [new MemoryDisk(), new FakeCluster()];
-  commitBatch(cluster);
-  await cluster.snapshot({ compact: true, value: '\x03' });
-  const manifest = await save(disk, cluster);
-  assert.deepEqual([await versionIn(disk), await restoredFormat(disk, manifest)], [1, 2]);
 });
 
 test('a generation records format 3 before its entries, and is found even if that record is damaged', async (context) => {

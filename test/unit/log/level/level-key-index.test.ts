@@ -118,8 +118,8 @@ describe('the LevelDB key index', () => {
     const path = `${directory}/later`;
     await (await openLevelKeyIndex(path)).close();
     await tamper(path, async (store) => {
-      // CRC-32 over the key 0,0 and the number 6.
-      await store.put(Uint8Array.of(0, 0), Uint8Array.of(6, 0, 0, 0, 0, 0, 0, 0, 241, 97, 229, 37));
+      // CRC-32 over the key 0,0 and the number 7.
+      await store.put(Uint8Array.of(0, 0), Uint8Array.of(7, 0, 0, 0, 0, 0, 0, 0, 111, 97, 79, 233));
     });
     await rejectsWith(openLevelKeyIndex(path), 'VERSION');
   });

@@ -66,7 +66,7 @@ for (const format of ['csv', 'json', 'ndjson']) {
     const list = await source.out(`accounts list -o ${format}`);
     const { committed, declined, notes } = await runImporter(copy.testing.ledger, '--accounts', list);
     assert.deepEqual([committed, declined, await settingsOf(copy)], [3, [], await settingsOf(source)]);
-    assert.equal(/what is used of a budget is not imported/.test(notes), format !== 'csv');
+    (format === 'csv' ? assert.doesNotMatch : assert.match)(notes, /what is used of a budget is not imported/);
     const offset = await copy.offset();
     assert.deepEqual([(await runImporter(copy.testing.ledger, '--accounts', list)).duplicates, await copy.offset()], [7, offset]);
   });

@@ -27,7 +27,7 @@ async function having(...indexes: readonly number[]) {
     storageOptions,
     observe: ({ kind }) => void events.push(kind),
     time: { next: () => 0, forAge: () => 0 },
-    replica: () => ({ appliedIndex: 20 }) as RunningReplica,
+    replica: () => ({ appliedIndex: 20, pause: { state: 'resumed' } }) as RunningReplica,
   });
   const compactor = new Compactor(context, { isUnrepairable: () => true });
   return { log, snapshots, compactor, storageOptions, events };
