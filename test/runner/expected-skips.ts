@@ -3,7 +3,6 @@ import type { ExpectedSkip } from './summary.ts';
 
 export const EXPECTED_SKIPS: readonly ExpectedSkip[] = [
   { source: 'processes/packages/package.test.ts', reason: 'long form: make package-test' },
-  { source: 'processes/upgrade/upgrade.test.ts', reason: 'long form: make upgrade-test' },
   // The journal is third-party data, which is not in the repository.
   { source: 'processes/imports/real-input.test.ts', reason: 'needs the sample journal' },
   { source: 'processes/mirror/reports.test.ts', reason: 'needs the sample journal' },

@@ -261,7 +261,7 @@ async function prepareByPage(context: TestContext, cluster: DevCluster, page: Pa
 /** Defines the test of one variant. It runs the commands of `page`. */
 export function testRollingUpgrade({ variant, page }: { readonly variant: Variant; readonly page: string }): void {
   const { name } = variant;
-  const skip = variant === EVERYTHING && SECONDS === 0 ? 'long form: make upgrade-test' : needs('the release history');
+  const skip = needs('the release history');
   test(`where ${name}, a cluster of the last release with format ${variant.format} is upgraded, rolled back and upgraded again, and no acknowledged transaction is lost or duplicated`, {
     skip,
   }, async (context) => {
