@@ -14,8 +14,10 @@ type Refund = Debit & { readonly clearing: string };
 
 /** Limits what the wallet spends in a day. `id` identifies one change, which keeps what is used today. */
 export async function setDailyLimit(accounts: Accounts, { id, user, amount }: Debit, prefix = '') {
-  const budget = { day: amount, timeZone: 'UTC' };
-  await accounts.update({ key: `${prefix}daily-limit:${id}`, id: `wallets:${user}`, budget }).catch(ignoreRepeat);
+  const wallet = `wallets:${user}`;
+  // An update replaces the whole budget, including its other periods and its zone.
+  const budget = { ...(await accounts.get(wallet))?.budget, day: amount };
+  await accounts.update({ key: `${prefix}daily-limit:${id}`, id: wallet, budget }).catch(ignoreRepeat);
 }
 
 /** Returns the approved amount, or the reason for the decline. `at` is the time in the network's message. */
@@ -24,13 +26,19 @@ export async function authorise(accounts: Accounts, request: Authorisation, pref
   const key = `${prefix}authorise:${id}`;
   const expiresAt = new Date(at.getTime() + HOLD_DAYS * DAY_MS);
   const hold = { key, id: prefix + id, from: `wallets:${user}`, amount, expiresAt, upTo: allowsPartial };
-  const place = (to: string) => accounts.hold({ ...hold, to }).catch(ignoreRepeat);
+  const wallet = await accounts.get(hold.from);
+  const lacksLimit = wallet !== undefined && wallet.status !== 'closed' && wallet.budget?.day === undefined;
+  // With a deadline in the past, a retry returns its first result, and a new message reserves nothing.
+  const deadline = lacksLimit ? { commitBefore: new Date(1) } : {};
+  const place = (to: string) => accounts.hold({ ...hold, ...deadline, to }).catch(ignoreRepeat);
   try {
     const receipt = await place('network:other').catch((error) => repeatEarlierHold(error, request, place));
     const { holds } = receipt ?? (await accounts.transaction(key)) ?? {};
     if (holds?.[0] === undefined) throw new Error(`the authorisation ${id} is no longer retained`);
     return holds[0].amount;
   } catch (error) {
+    if (LedgerlineError.is(error) && error.code === 'TOO_LATE')
+      throw new Error(`${hold.from} has no daily limit: call setDailyLimit, and retry the authorisation ${id}`);
     return reasonOf(error);
   }
 }

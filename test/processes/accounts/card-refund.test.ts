@@ -10,7 +10,8 @@ for (const role of ['admin', 'scoped'] as const) {
   test(`after compaction, a new refund is paid, and a retry returns its first result, as ${role}`, async (context) => {
     const cluster = await startCluster(context, { nodes: 1, storage: { retention: 'snapshot' } });
     await using admin = await Ledgerline.connect(cluster.url);
-    await funded({ 'wallets:alice': 100_00n, 'network:other': 0n, suspense: 0n })(admin.accounts());
+    const settings = { 'wallets:alice': { budget: { day: 80_00n } } };
+    await funded({ 'wallets:alice': 100_00n, 'network:other': 0n, suspense: 0n }, settings)(admin.accounts());
     await admin.accounts().grant({ key: 'grant', name: 'cards', keyPrefix: PREFIX, ...documentedRights().get('card-authorisation.md') });
     await using ledger = await Ledgerline.connect(cluster.url, { onBehalfOf: { name: 'cards', role } });
     const compact = (key: string) =>

@@ -66,3 +66,38 @@ test('a refund that 0.8.0 paid is not paid again, and the rest is paid after the
   const balances = (await accounts.get(['wallets:alice', 'network:alice:6', 'network:other'])).map((account) => account?.balance);
   assert.deepEqual(balances, [500_00n, 0n, 0n]);
 });
+
+test('a wallet without a daily limit fails new authorisations until it has one, and earlier ones keep their results', async () => {
+  await using testing = await memoryLedger({ startTime: RUN_AT });
+  const { ledger } = testing;
+  const accounts = ledger.accounts();
+  await funded({ 'wallets:alice': 500_00n, 'wallets:closed': 0n, 'network:other': 0n })(accounts);
+  const old = await legacyExample<typeof cards>('recipes/card-authorisation', '0.8.0');
+  const authorised = (id: string, amount: bigint, changes = {}, { authorise } = cards) =>
+    authorise(accounts, { ...message, id, amount, ...changes });
+  const handle = async (recipe: typeof cards) => [
+    await authorised('approved', 20_00n, {}, recipe),
+    await authorised('declined', 90_00n, {}, recipe),
+    await recipe.cancel(ledger, 'late'),
+    await authorised('late', 1_00n, {}, recipe),
+  ];
+  for (const recipe of [old, cards]) assert.deepEqual(await handle(recipe), [20_00n, 'LIMIT_EXCEEDED', 'ok', 'CANCELLED']);
+  await assert.rejects(authorised('new', 90_00n), /wallets:alice has no daily limit: call setDailyLimit/);
+  await accounts.update({ key: 'monthly', id: 'wallets:alice', budget: { month: 900_00n } });
+  await assert.rejects(authorised('new', 90_00n), /has no daily limit/);
+  await cards.setDailyLimit(accounts, { id: 'l1', user, amount: 90_00n });
+  assert.equal(await authorised('new', 90_00n), 90_00n);
+
+  await cards.close(ledger, { id: 'x1', user: 'closed' });
+  const others = await Promise.all(['closed', 'unknown'].map((other) => authorised(other, 1n, { user: other })));
+  assert.deepEqual(others, ['ACCOUNT_CLOSED', 'UNKNOWN_ACCOUNT']);
+});
+
+test("a daily limit keeps the other periods and the zone of the wallet's budget", async () => {
+  await using testing = await memoryLedger({ startTime: RUN_AT });
+  const accounts = testing.ledger.accounts();
+  const budget = { month: 900_00n, timeZone: 'Asia/Tokyo' };
+  await accounts.open({ id: 'wallets:alice', asset: 'EUR/2', budget });
+  for (const id of ['l1', 'l1']) await cards.setDailyLimit(accounts, { id, user, amount: 80_00n });
+  assert.deepEqual((await accounts.get('wallets:alice'))?.budget, { ...budget, day: 80_00n });
+});
