@@ -6,7 +6,7 @@ import { CommandError, EXIT } from '../../shared/exit.ts';
 import type { BadLine } from '../formats/import-records.ts';
 import { AbsentIds } from '../records/absent-ids.ts';
 import type { ImportClient } from '../records/import-client.ts';
-import { checkKeyOrder, type IsSameRow, type Match } from '../records/key-order.ts';
+import { checkKeyOrder, type Match, type SharedContent } from '../records/key-order.ts';
 import { repeatsExported } from './exported-journal.ts';
 import { isScoped } from './grant-probe.ts';
 import { openAccounts, probeAccounts } from './import-accounts.ts';
@@ -47,7 +47,7 @@ export async function checkTransfers(file: RowFile, settings: RowSettings, clien
   const predicted = new PredictedDeclines(file, options);
   const check = await checkRows({ ...file, records: () => reversed.survey(file) }, (view) => predicted.check(pass(view)), client);
   await checkKeyOrder({ ...file, partition: file.accounts.partition }, client, (matches) =>
-    movesSameMoney(matches, checkedRows(file, pass), { file, client }),
+    sharedMoney(matches, checkedRows(file, pass), { file, client }),
   );
   if (dateColumn !== undefined) await refuseUndatedRows(dateColumn, checkedRows(file, pass), { file, client });
   await reversed.findOriginals(file);
@@ -83,16 +83,17 @@ export async function checkTransfers(file: RowFile, settings: RowSettings, clien
 }
 
 /** Compares the legs of a row with those of a transaction, unless that cannot be read. */
-async function movesSameMoney(
+async function sharedMoney(
   matches: readonly Match[],
   rows: AsyncIterable<readonly FileTransfer[]>,
   { file, client }: { readonly file: RowFile; readonly client: ImportClient },
-): Promise<IsSameRow> {
+): Promise<SharedContent> {
   const byKey = new Map(matches.map(({ key }) => [key, '']));
   for await (const items of rows) for (const row of items) if (byKey.has(row.key)) byKey.set(row.key, netText(row.legs));
   return async ({ key, otherKey }) => {
     const found = await readTransaction(otherKey, file, client);
-    return found?.status !== 'committed' || netText(found.legs) === byKey.get(key);
+    if (found?.status !== 'committed') return '';
+    return netText(found.legs) === byKey.get(key) ? byKey.get(key) : undefined;
   };
 }
 

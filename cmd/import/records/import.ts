@@ -74,7 +74,7 @@ export async function sendRecords(
   { client, onTotals }: { readonly client: ImportClient; readonly onTotals: OnTotals<ImportTotals> },
 ): Promise<void> {
   const file = { ...plan, name: source.name, counts, records: () => importRecords(source.read(), fileFormat) };
-  await checkKeyOrder(file, client, async () => (match) => isSameRecord(match, plan, client));
+  await checkKeyOrder(file, client, async () => (match) => sharedKeyFields(match, plan, client));
   const started = performance.now();
   const totals: ImportTotals = { submitted: 0, committed: 0, duplicates: 0, notDurable: 0, bad: 0, summaries: 0 };
   const progress = await client.startProgress({ label: 'import', total: source.bytes, unit: 'bytes' });
@@ -90,15 +90,20 @@ export async function sendRecords(
   }
 }
 
-/** Also true if the committed transaction does not show its key fields. */
-async function isSameRecord({ offset, parts, line }: Match, plan: ImportPlan, { ledger, signal }: ImportClient): Promise<boolean> {
+/** See `SharedContent`. The committed transaction may not show its key fields. */
+async function sharedKeyFields(
+  { offset, parts, line }: Match,
+  plan: ImportPlan,
+  { ledger, signal }: ImportClient,
+): Promise<string | undefined> {
   const found = await ledger.get(offset, { partition: plan.partition, signal }).catch(ignoring('COMPACTED', 'FORBIDDEN'));
   const data = Buffer.from(found?.data ?? []).toString();
-  if (!isJson(data)) return true;
+  if (!isJson(data)) return '';
   try {
-    return keyParts({ kind: 'record', line, data, value: JSON.parse(data) }, plan.keyFields).every((part, at) => part === parts[at]);
+    const committed = keyParts({ kind: 'record', line, data, value: JSON.parse(data) }, plan.keyFields);
+    return committed.every((part, at) => part === parts[at]) ? JSON.stringify(parts) : undefined;
   } catch (error) {
-    if (error instanceof RangeError) return true;
+    if (error instanceof RangeError) return '';
     throw error;
   }
 }

@@ -37,8 +37,11 @@ export interface Match extends Row {
   readonly offset: number;
 }
 
-/** Whether the committed transaction may be this row. A payment in the opposite direction has the same values too. */
-export type IsSameRow = (match: Match) => Promise<boolean>;
+/**
+ * What the row and the committed transaction both contain, an empty text if they cannot be compared, or `undefined` if
+ * they differ. A payment in the opposite direction has the same key values too.
+ */
+export type SharedContent = (match: Match) => Promise<string | undefined>;
 
 /** The positions of the key fields. */
 type Order = readonly number[];
@@ -47,7 +50,7 @@ type Order = readonly number[];
 export async function checkKeyOrder(
   file: KeyedFile,
   { ledger, signal }: ImportClient,
-  compare: (matches: readonly Match[]) => Promise<IsSameRow>,
+  compare: (matches: readonly Match[]) => Promise<SharedContent>,
 ): Promise<void> {
   const { keyFields, partition } = file;
   if (keyFields.length < 2) return;
@@ -62,12 +65,13 @@ export async function checkKeyOrder(
     return use?.kind === 'committed' ? [{ ...row, order, otherKey, offset: use.offset }] : [];
   });
   if (found.length === 0) return;
-  const isSameRow = await compare(found);
-  for (const match of found) {
-    const { order, parts, line, offset } = match;
-    const mayBeChance = parts.every((part, at) => order[at] === at || COUNTER.test(part));
-    if (mayBeChance && found.filter((other) => other.order === order).length < unused.length) continue;
-    if (!(await isSameRow(match))) continue;
+  const sharedContent = await compare(found);
+  for (const order of orders) {
+    const matches = found.filter((match) => match.order === order);
+    const isWholeFile = matches.length === unused.length;
+    const imported = await findImported(matches, sharedContent, (parts) => !isWholeFile && movesOnlyCounters(order, parts));
+    if (imported === undefined) continue;
+    const { line, offset } = imported;
     const flags = shellLine(reordered(keyFields, order).flatMap(({ name }) => ['--key-field', name]));
     throw new CommandError(`${file.name}: line ${line}: it was imported at offset ${offset}, with the key fields in another order`, {
       exit: EXIT.conflict,
@@ -75,6 +79,23 @@ export async function checkKeyOrder(
       hint: `nothing was sent: this order would commit the imported rows again, so pass ${flags}`,
     });
   }
+}
+
+/** Matches that may be chance count only together: if each equals its transaction, and they are not all one payment. */
+async function findImported(
+  matches: readonly Match[],
+  sharedContent: SharedContent,
+  mayBeChance: (parts: readonly string[]) => boolean,
+): Promise<Match | undefined> {
+  for (const match of matches) if (!mayBeChance(match.parts) && (await sharedContent(match)) !== undefined) return match;
+  const doubtful = matches.filter(({ parts }) => mayBeChance(parts));
+  const contents = new Set(await collect(doubtful, async (match) => [await sharedContent(match)]));
+  contents.delete('');
+  return contents.size > 1 && !contents.has(undefined) ? doubtful[0] : undefined;
+}
+
+function movesOnlyCounters(order: Order, parts: readonly string[]): boolean {
+  return parts.every((part, at) => order[at] === at || COUNTER.test(part));
 }
 
 function reordered<T>(items: readonly T[], order: Order): T[] {

@@ -59,3 +59,17 @@ test('equal payments that are numbered by batch and line are refused only if the
   await json(`import --transfers ${by('batch line')}`, await batch(2));
   assert.equal(await balance('shop'), 6n);
 });
+
+test('different payments that are numbered by batch and line are refused in a file that also has new ones', async (context) => {
+  for (const kind of ['--transfers', '--no-transfers']) {
+    const { run, json, file } = await openBank(context);
+    const rows = (batch: number) => [1, 2, 3].map((line) => `${batch},${line},bank,shop,${batch}${line}\n`).join('');
+    const batches = (...numbers: number[]) => file(`batch,line,from,to,units\n${numbers.map(rows).join('')}`);
+    await json(`import ${kind} ${by('batch line')}`, await batches(7));
+    const { code, err } = await run(`import ${kind} ${by('line batch')}`, await batches(7, 8));
+    assert.equal(code, 5, err);
+    // Line 1 of the batches 2 and 3 has the values of a line of batch 1.
+    for (const added of [[1], [2, 3]])
+      assert.equal((await json(`import ${kind} ${by('batch line')}`, await batches(7, ...added))).committed, 3 * added.length);
+  }
+});
