@@ -31,6 +31,7 @@ export {
 export { isIssuedBy, loadTls, parseIdentity, READ_FILE } from './cluster/tls-files.ts';
 export { parseTarget, parseUrl } from './cluster/url.ts';
 export { callerRefusalOf } from './derive/caller-check.ts';
+export type { CallerRecord } from './derive/caller-records.ts';
 export { checkKeepsIds, wouldChangeIds } from './derive/changing-ids.ts';
 export type { Batch, BatchContext, BatchHandler } from './derive/consume/batch-queue.ts';
 export {

@@ -4,7 +4,7 @@
 import { hash, randomUUID } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import type { Records, Store } from '@ledgerline/client';
-import { type ConsumerRecords, isOffsetOnly, leaseRecordKey, offsetOf } from '@ledgerline/client/internal';
+import { type CallerRecord, type ConsumerRecords, isOffsetOnly, leaseRecordKey, offsetOf } from '@ledgerline/client/internal';
 import { CommandError, usageError } from '../../shared/exit.ts';
 import { shellLine } from '../../shared/shell.ts';
 import { type Activity, activityKey } from './delivery-activity.ts';
@@ -66,7 +66,7 @@ export class DeliveryRecords {
   }
 
   /** The name and rights with which a partition was last read. */
-  caller(partition: number) {
+  caller(partition: number): Promise<CallerRecord | undefined> {
     return readRecords(this.#database, async (records) => (await this.#consumer(records).callers()).get(partition));
   }
 

@@ -29,7 +29,7 @@ const PROGRAM = `
   const { tls, address, pid } = JSON.parse(process.argv[1]);
   const identity = tls && (await TlsIdentity.open(tls));
   const connections = Array.from({ length: 6 }, () => new NodeConnection(address, identity && dialCredentials(identity)));
-  await assert.rejects(connections[0].unary('describe', Buffer.alloc(0), { timeoutMs: 60_000 }), { isUnimplemented: true });
+  await assert.rejects(connections[0].unary('describe', Buffer.alloc(0), { timeoutMs: 60_000 }), /UNIMPLEMENTED/);
   process.kill(pid, 'SIGSTOP');
   const request = Buffer.alloc(8 * 2 ** 20);
   await Promise.all(connections.map((connection) => assert.rejects(connection.unary('describe', request, { timeoutMs: 1_000 }))));

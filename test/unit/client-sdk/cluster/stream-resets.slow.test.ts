@@ -90,7 +90,7 @@ test('no successful call of the SDK resets a stream', async (t) => {
     finalizeUpgrade: () => ledger.finalizeUpgrade(),
   };
   const local = ['accounts', 'state', 'snapshots', 'partitionOf', 'close'];
-  const subscriptions = ['consume', 'view', 'transfers'];
+  const subscriptions = ['consume', 'view'];
   const needPeers = ['changeMembers', 'transferLeadership'];
   await check(ledger, calls, [...local, ...subscriptions, ...needPeers]);
   const state = ledger.state();

@@ -18,7 +18,7 @@ const current = { ...protocol, ...submitCodec, ...tailCodec, decodeSubmitRequest
 const SAMPLES = { seed: 1, numRuns: 150 };
 type Fields = Readonly<Record<string, unknown>>;
 /** The fields that the last release lacks, each with the value that this build decodes if it is not set. */
-const ADDED_FIELDS: Fields = { earlier: [] };
+const ADDED_FIELDS: Fields = { earlier: [], budget: undefined, budgetGroups: undefined, budgetUsed: undefined };
 
 /** Deletes the added fields from a decoded value, unless they are set, which no message of a release can cause. */
 function deleteAddedFields<T>(value: T, added: Fields): T {

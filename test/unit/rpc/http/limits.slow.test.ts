@@ -99,9 +99,9 @@ test('a refused write never claims that its key is unused', () => {
 });
 
 test("a refusal of the gateway's own certificate is a 503, and a refusal of a role is a 403", () => {
-  const statusOf = (message: string) => problemResponse(new LedgerlineError('FORBIDDEN', message), { isWrite: true }).document.status;
-  assert.equal(statusOf("the certificate of 'gateway' has been revoked"), 503);
-  assert.equal(statusOf("Submit needs a certificate with O=ledgerline-writer; the certificate of 'gateway' has O=ledgerline-reader"), 403);
+  const statusOf = (denial: 'certificate' | 'role') =>
+    problemResponse(new LedgerlineError('FORBIDDEN', 'refused', { denial }), { isWrite: true }).document.status;
+  assert.deepEqual([statusOf('certificate'), statusOf('role')], [503, 403]);
 });
 
 /** Serves the API, and starts uploads that lack their last byte. */

@@ -14,7 +14,7 @@ test('--replaces voids the earlier attempts, or reports the one that has paid', 
     `transfer ${list} ${PAY}`,
     `hold ${list} ${PAY} --require shop:status=open`,
     `submit ${list} x`,
-    `grants revoke ${list} x`,
+    `grants revoke ${list} --partition 1 x`,
   ];
   for (const line of lines) {
     const { code, err } = await run(`${line} -o json`);
