@@ -261,8 +261,9 @@ async function runHistories(
     const reads = new BookkeepingReads(testing, history, { random: random.fork('reads'), seen });
     try {
       for (let round = 0; round < (hasCards ? CARD_ROUNDS : ROUNDS); round++) {
-        await history.round();
+        // The model learns of the resulting expiries in the round.
         if (hasBudgets && random.chance(0.15)) await testing.clock.advance(random.pick([9, 24, 200]) * HOUR_MS);
+        await history.round();
         if (!hasCards && !hasBudgets && random.chance(hasRefunds ? 0.2 : 0.6)) await reads.compareSome();
       }
       await reads.compareAll();

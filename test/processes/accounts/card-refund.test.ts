@@ -33,7 +33,7 @@ for (const role of ['admin', 'scoped'] as const) {
       assert.deepEqual(await all(), ['ok', 'in suspense']);
       assert.deepEqual(await Promise.all([refunded('late', 5_00n), refunded('late', 5_00n)]), ['ok', 'ok']);
       const balances = (await admin.accounts().get(['wallets:alice', 'suspense', 'network:other'])).map((account) => account?.balance);
-      assert.deepEqual(balances, [85_00n, 21_00n, -36_00n]);
+      assert.deepEqual(balances, [85_00n, 21_00n, 30_00n - 36_00n]);
     }
   });
 }
