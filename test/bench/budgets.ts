@@ -2,7 +2,8 @@
 // accounts, in alternating rounds. A wrong count makes it exit with 1. A missed goal does not.
 import assert from 'node:assert/strict';
 import { parseArgs } from 'node:util';
-import type { Ledgerline } from '@ledgerline/client';
+import type { Accounts, Ledgerline } from '@ledgerline/client';
+import { legacyExample } from '../support/legacy-recipes.ts';
 import { Cleanups, startCluster } from '../support/processes.ts';
 import { zoneAtNoon } from '../support/zone-at-noon.ts';
 import { markdownTable } from './markdown-table.ts';
@@ -21,14 +22,22 @@ const PAYMENT = { to: 'shop', amount: 1n };
 
 type Pay = (ledger: Ledgerline, key: string, payer: number) => Promise<unknown>;
 
-/** How an application limits spending without budgets: it reads its meters for a new period, and then debits them. */
-const payWithMeters: Pay = async (ledger, key, payer) => {
-  const meters = [`meter:${payer}`, 'meter:group'];
-  await ledger.accounts().get(meters);
-  const payment = ledger.begin({ type: 'metered', key }).transfer({ from: `plain:${payer}`, ...PAYMENT });
-  for (const account of meters)
-    payment.transfer({ from: account, to: 'meters', amount: PAYMENT.amount }).require({ account, balance: { gte: -LIMIT, lte: 0n } });
-  return payment.commit();
+interface Limit {
+  readonly owner: string;
+  readonly period: 'day';
+  readonly amount: bigint;
+}
+
+/** The recipe of the last release, which keeps each limit in an account. */
+const recipe = await legacyExample<{
+  openMeters(accounts: Accounts, limits: readonly Limit[]): Promise<void>;
+  payMetered(ledger: Ledgerline, payment: object): Promise<string>;
+}>('spending-limits', '0.8.0');
+const limitOf = (owner: number | string): Limit => ({ owner: String(owner), period: 'day', amount: LIMIT });
+
+const payWithMeters: Pay = async (ledger, id, payer) => {
+  const payment = { id, from: `plain:${payer}`, ...PAYMENT, at: new Date(), limits: [payer, 'group'].map(limitOf) };
+  assert.equal(await recipe.payMetered(ledger, payment), 'ok');
 };
 
 function payFrom(kind: string): Pay {
@@ -37,14 +46,18 @@ function payFrom(kind: string): Pay {
 
 async function openAccounts(ledger: Ledgerline): Promise<void> {
   const [accounts, common, budget] = [ledger.accounts(), { asset: 'EUR/2', min: null }, { day: LIMIT, timeZone: zoneAtNoon() }];
-  await accounts.open([{ id: 'group', ...common, budget }, ...['shop', 'meters', 'meter:group'].map((id) => ({ id, ...common }))]);
-  for (const kind of ['plain', 'meter']) await accounts.open(PAYERS.map((payer) => ({ id: `${kind}:${payer}`, ...common })));
+  await accounts.open([
+    { id: 'group', ...common, budget },
+    { id: 'shop', ...common },
+  ]);
+  await accounts.open(PAYERS.map((payer) => ({ id: `plain:${payer}`, ...common })));
+  await recipe.openMeters(accounts, [...PAYERS, 'group'].map(limitOf));
   await accounts.open(PAYERS.map((payer) => ({ id: `card:${payer}`, ...common, budget, budgetGroups: ['group'] })));
 }
 
 const rowOf = (name: string, pay: Pay) => ({ name, pay, rates: [] as number[], payments: 0 });
 const budgeted = rowOf('a budget and a group', payFrom('card'));
-const metered = rowOf('two meter accounts with conditions', payWithMeters);
+const metered = rowOf('the same limits in meter accounts', payWithMeters);
 const rows = [rowOf('no limit', payFrom('plain')), budgeted, metered];
 const cleanups = new Cleanups();
 try {

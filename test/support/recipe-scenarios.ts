@@ -123,7 +123,7 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
       await cards.authorise(accounts, { id: 'a2', user, amount: 1_00n, at, allowsPartial: false }, prefix);
       return approved;
     },
-    resultOf: ([, authorised]) => BigInt(authorised.holds[0].amount),
+    resultOf: ([, , authorised]) => BigInt(authorised.holds[0].amount),
   },
   'marketplace-checkout.md': {
     setUp: funded({ 'wallets:alice': 100_00n, 'sellers:ann': 0n, tax: 0n, fees: 0n }),
