@@ -1,12 +1,12 @@
 // `ledgerline import --transfers` and `--postings`: validates a file, then commits each transaction once and in file
 // order. Its id is its idempotency key.
 
-import { LedgerlineError } from '@ledgerline/client';
+import { type AccountTransaction, LedgerlineError } from '@ledgerline/client';
 import { CommandError, EXIT } from '../../shared/exit.ts';
 import type { BadLine } from '../formats/import-records.ts';
 import { AbsentIds } from '../records/absent-ids.ts';
+import { checkKeyFields, type Match, type SharedContent } from '../records/changed-key-fields.ts';
 import type { ImportClient } from '../records/import-client.ts';
-import { checkKeyOrder, type Match, type SharedContent } from '../records/key-order.ts';
 import { repeatsExported } from './exported-journal.ts';
 import { isScoped } from './grant-probe.ts';
 import { openAccounts, probeAccounts } from './import-accounts.ts';
@@ -29,6 +29,7 @@ import { previewUsedIds } from './used-id-preview.ts';
 const READS_MAX = 64;
 const POSITION_HINT =
   'nothing was sent: move new entries to the end of the journal, and correct an imported entry with a new one. A rerun needs the same --time-zone or LEDGERLINE_TIME_ZONE. Pass another --key-prefix only for another journal, because it posts every entry again';
+const OTHER_PAYMENTS = '. If they are other payments, give them an id column, and pass a --key-prefix';
 const EXPORTED_HINT = 'nothing was sent: remove the entries that came from `accounts export`, because importing them would post them again';
 
 /** Throws a `CommandError` if the file cannot be imported. */
@@ -46,7 +47,7 @@ export async function checkTransfers(file: RowFile, settings: RowSettings, clien
   const options = { client, type: settings.type, force: settings.force };
   const predicted = new PredictedDeclines(file, options);
   const check = await checkRows({ ...file, records: () => reversed.survey(file) }, (view) => predicted.check(pass(view)), client);
-  await checkKeyOrder({ ...file, partition: file.accounts.partition }, client, (matches) =>
+  await checkKeyFields({ ...file, partition: file.accounts.partition, wayOut: OTHER_PAYMENTS }, client, (matches) =>
     sharedMoney(matches, checkedRows(file, pass), { file, client }),
   );
   if (dateColumn !== undefined) await refuseUndatedRows(dateColumn, checkedRows(file, pass), { file, client });
@@ -88,13 +89,21 @@ async function sharedMoney(
   rows: AsyncIterable<readonly FileTransfer[]>,
   { file, client }: { readonly file: RowFile; readonly client: ImportClient },
 ): Promise<SharedContent> {
-  const byKey = new Map(matches.map(({ key }) => [key, '']));
-  for await (const items of rows) for (const row of items) if (byKey.has(row.key)) byKey.set(row.key, netText(row.legs));
-  return async ({ key, otherKey }) => {
-    const found = await readTransaction(otherKey, file, client);
+  const byKey = new Map<string, FileTransfer | undefined>(matches.map(({ key }) => [key, undefined]));
+  for await (const items of rows) for (const row of items) if (byKey.has(row.key)) byKey.set(row.key, row);
+  return async ({ key, other, isReordered }) => {
+    const [row, found] = [byKey.get(key), await readTransaction(other.key, file, client)];
     if (found?.status !== 'committed') return '';
-    return netText(found.legs) === byKey.get(key) ? byKey.get(key) : undefined;
+    if (row === undefined || (!isReordered && hasOtherDetails(row, found))) return undefined;
+    return netText(found.legs) === netText(row.legs) ? netText(row.legs) : undefined;
   };
+}
+
+/** Whether both have a value date or a description, and these differ. Without a date, the timestamp is reported. */
+function hasOtherDetails({ effectiveAt, data }: FileTransfer, found: AccountTransaction): boolean {
+  const description = Buffer.from(found.data ?? []).toString();
+  const areDated = effectiveAt !== undefined && (found.effectiveAt ?? found.timestamp) !== found.timestamp;
+  return (areDated && found.effectiveAt !== effectiveAt) || (data !== undefined && description !== '' && description !== data);
 }
 
 /** What each account gains, because a refund may have divided or reordered the legs of its row. */

@@ -116,8 +116,12 @@ function exactTextOf(record: ImportRecord, key: string, { equalRows, comparesIdP
 function mayRepeat(key: string, { equalRows, keyFields }: SurveyOptions): boolean {
   if (equalRows !== undefined) return equalRows === 'once';
   const [only, ...others] = keyFields;
-  const name = only?.name.toLowerCase().replace(/[^a-z]/g, '') ?? '';
-  return others.length === 0 && UNIQUE_ID.test(name) && !ROUNDED.test(key);
+  return only !== undefined && others.length === 0 && isUniqueId(only) && !ROUNDED.test(key);
+}
+
+/** Whether the name of the field denotes a unique payment id. */
+export function isUniqueId({ name }: Field): boolean {
+  return UNIQUE_ID.test(name.toLowerCase().replace(/[^a-z]/g, ''));
 }
 
 /** Returns the first row with a disallowed duplicate key, and the sequence numbers of the allowed repeats. */

@@ -2,18 +2,19 @@
 // often the command runs. They are blind writes, submitted in file order with a bounded number in flight. The whole
 // file is checked before anything is sent.
 
+import { parseWithNumbersAsText } from '../../../rpc/formats/amounts.ts';
 import { isJson } from '../../../rpc/formats/transaction-json.ts';
 import { ignoring } from '../../shared/assets.ts';
 import type { Progress } from '../../shared/progress.ts';
 import { detectFormat, type FormatOptions, formatDescription } from '../formats/import-format.ts';
 import { type FileFormat, importRecords } from '../formats/import-records.ts';
 import type { ImportInput } from '../formats/import-source.ts';
+import { checkKeyFields, type Match } from './changed-key-fields.ts';
 import type { ImportClient, ImportReporter, OnTotals } from './import-client.ts';
-import { keyParts } from './import-key.ts';
+import { keyParts, withoutPadding } from './import-key.ts';
 import { type ImportPlan, planFor } from './import-plan.ts';
 import { Importer, type ImportTotals } from './import-sending.ts';
 import { RowCounts, surveyImport } from './import-survey.ts';
-import { checkKeyOrder, type Match } from './key-order.ts';
 import { MisreadRecords } from './misread-records.ts';
 
 /** The result of checking a file, before anything is sent. */
@@ -73,14 +74,14 @@ export async function sendRecords(
   { plan, fileFormat, counts }: PreparedImport,
   { client, onTotals }: { readonly client: ImportClient; readonly onTotals: OnTotals<ImportTotals> },
 ): Promise<void> {
-  const file = { ...plan, name: source.name, counts, records: () => importRecords(source.read(), fileFormat) };
-  await checkKeyOrder(file, client, async () => (match) => sharedKeyFields(match, plan, client));
+  const file = { ...plan, name: source.name, keyPrefix: '', counts, records: () => importRecords(source.read(), fileFormat) };
+  await checkKeyFields({ ...file, wayOut: '' }, client, async () => (match) => sharedFields(match, plan, client));
   const started = performance.now();
   const totals: ImportTotals = { submitted: 0, committed: 0, duplicates: 0, notDurable: 0, bad: 0, summaries: 0 };
   const progress = await client.startProgress({ label: 'import', total: source.bytes, unit: 'bytes' });
   try {
     const committedBefore = await client.ledger.committedOffset({ partition: plan.partition, signal: client.signal });
-    const misread = new MisreadRecords({ ...file, encoding: fileFormat.encoding, keyPrefix: '', client });
+    const misread = new MisreadRecords({ ...file, encoding: fileFormat.encoding, client });
     const records = misread.without(importRecords(withProgress(source, progress).read(), fileFormat));
     await new Importer(plan, { client, totals, file: source.name, counts, committedBefore }).run(records);
   } finally {
@@ -90,20 +91,30 @@ export async function sendRecords(
   }
 }
 
-/** See `SharedContent`. The committed transaction may not show its key fields. */
-async function sharedKeyFields(
-  { offset, parts, line }: Match,
+/** See `SharedContent`. The committed transaction may not show its fields. */
+async function sharedFields(
+  { offset, parts, record, isReordered }: Match,
   plan: ImportPlan,
   { ledger, signal }: ImportClient,
 ): Promise<string | undefined> {
   const found = await ledger.get(offset, { partition: plan.partition, signal }).catch(ignoring('COMPACTED', 'FORBIDDEN'));
   const data = Buffer.from(found?.data ?? []).toString();
   if (!isJson(data)) return '';
+  if (!isReordered) {
+    // A later export may have more columns, or fewer.
+    const [ours, theirs] = [membersOf(record.data), membersOf(data)];
+    const shared = [...ours].filter((member) => theirs.has(member));
+    return shared.length > 0 && shared.length === Math.min(ours.size, theirs.size) ? shared.join() : undefined;
+  }
   try {
-    const committed = keyParts({ kind: 'record', line, data, value: JSON.parse(data) }, plan.keyFields);
+    const committed = keyParts({ ...record, data, value: JSON.parse(data) }, plan.keyFields);
     return committed.every((part, at) => part === parts[at]) ? JSON.stringify(parts) : undefined;
   } catch (error) {
     if (error instanceof RangeError) return '';
     throw error;
   }
+}
+
+function membersOf(json: string): Set<string> {
+  return new Set(Object.entries(Object(parseWithNumbersAsText(withoutPadding(json)))).map((member) => JSON.stringify(member)));
 }

@@ -40,10 +40,7 @@ test('a row that this import committed is not counted as a duplicate when it is 
   assert.deepEqual(await imported(), { submitted: 3, committed: 0, duplicates: 3 });
 });
 
-for (const [flag, lastNote] of [
-  ['--transfers', 'ignored columns'],
-  ['--no-transfers', 'read as'],
-] as const) {
+for (const flag of ['--transfers', '--no-transfers']) {
   test(`import ${flag} does not report the outcome none if its file fails after rows were committed`, async (t) => {
     const bank = await openBank(t);
     const rows = Array.from({ length: 40 }, (_, id) => `${id},bank,alice,1.00,${'x'.repeat(10_000)}\n`);
@@ -52,8 +49,14 @@ for (const [flag, lastNote] of [
     let last = '';
     const err = (text: string): void => {
       last = text;
-      if (text.startsWith(lastNote)) truncateSync(file, 300_000);
     };
+    const [writer, method] = flag === '--transfers' ? [bank.accounts, 'transferMany'] : [bank.testing.ledger, 'submit'];
+    const prototype = Object.getPrototypeOf(writer);
+    const write = prototype[method];
+    t.mock.method(prototype, method, function (this: unknown, ...args: unknown[]) {
+      truncateSync(file, 300_000);
+      return write.apply(this, args);
+    });
     const env = { LEDGERLINE_URL: bank.testing.url, XDG_CONFIG_HOME: '/nonexistent' };
     const context = { env, streams: { out: () => undefined, err }, signal: new AbortController().signal, isTerminal: false };
     const code = await runCommandLine(['import', file, flag, '--key-field', 'id', '-o', 'json'], context);

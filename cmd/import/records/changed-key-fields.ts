@@ -1,0 +1,174 @@
+// Refuses a file whose rows were imported with other `--key-field` flags, or with the same in another order. Their keys
+// differ, so they would commit again.
+import { KEY_BYTES_MAX } from '../../../consensus/vocabulary/limits.ts';
+import { ignoring } from '../../shared/assets.ts';
+import { CommandError, EXIT } from '../../shared/exit.ts';
+import { shellLine } from '../../shared/shell.ts';
+import type { ImportLine, ImportRecord } from '../formats/import-records.ts';
+import type { ImportClient } from './import-client.ts';
+import { keyOf, keyParts } from './import-key.ts';
+import type { ImportPlan } from './import-plan.ts';
+import type { RowCounts } from './import-survey.ts';
+import { type KeyChoice, type KeyChoices, otherKeyChoices } from './key-choices.ts';
+
+/** Bounds the delay of an import to seconds. Of a file that needs more, evenly spaced rows are checked. */
+const LOOKUPS_MAX: Readonly<Record<keyof KeyChoices, number>> = { orders: 6_000, near: 2_000, far: 2_000 };
+const LOOKUPS_IN_FLIGHT_MAX = 64;
+/** Such as the numbers of a batch and of its line, which a row of another file may have too. */
+const COUNTER = /^\d{1,3}$/;
+
+export interface KeyedFile extends Pick<ImportPlan, 'keyFields' | 'partition'> {
+  /** For messages. */
+  readonly name: string;
+  /** Empty if there is none. */
+  readonly keyPrefix: string;
+  /** Ends the hint for other key fields: how to import rows that only resemble the earlier ones. */
+  readonly wayOut: string;
+  readonly counts: RowCounts;
+  readonly records: () => AsyncIterable<readonly ImportLine[]>;
+}
+
+interface Row {
+  readonly record: ImportRecord;
+  readonly key: string;
+  readonly parts: readonly string[];
+}
+
+/** A row with an unused key, whose key from other fields is committed. */
+export interface Match extends Row {
+  readonly choice: KeyChoice;
+  /** Otherwise the two keys may cover different values, so they show less about the rest of the row. */
+  readonly isReordered: boolean;
+  readonly other: Row;
+  readonly offset: number;
+}
+
+/**
+ * What the row and the committed transaction both contain, an empty text if they cannot be compared, or `undefined` if
+ * they differ. A payment in the opposite direction has the same key values too.
+ */
+export type SharedContent = (match: Match) => Promise<string | undefined>;
+
+/** Throws a `CommandError` that names the earlier key fields. `compare` is called only if there are matches. */
+export async function checkKeyFields(
+  file: KeyedFile,
+  { ledger, signal }: ImportClient,
+  compare: (matches: readonly Match[]) => Promise<SharedContent>,
+): Promise<void> {
+  const { keyFields, partition } = file;
+  const lookUp = (key: string) => ledger.lookup(key, { partition, signal, linearizable: true }).catch(ignoring('FORBIDDEN', 'INVALID'));
+  // A prefix asks for new keys. A caller whose grant has a key prefix cannot have written a hashed key.
+  if (file.keyPrefix !== '' || (await lookUp(keyOf([], 1))) === undefined) return;
+  const choices = otherKeyChoices(keyFields, await columnsOf(file));
+  const kinds = (['orders', 'near', 'far'] as const).filter((kind) => choices[kind].length > 0);
+  const rowsMax = (kind: keyof KeyChoices): number => Math.floor(LOOKUPS_MAX[kind] / (choices[kind].length + 1));
+  if (kinds.length === 0) return;
+  const sample = await sampleOf(file, Math.max(...kinds.map(rowsMax)));
+  const unused = await collect(sample, async (row) => ((await lookUp(row.key))?.kind === 'not-yet' ? [row] : []));
+  for (const kind of kinds) {
+    const rows = evenlySpaced(unused, rowsMax(kind));
+    const candidates = choices[kind].flatMap((choice) => rows.map((row) => ({ ...row, choice, isReordered: kind === 'orders' })));
+    const found = await collect(candidates, async (candidate): Promise<Match[]> => {
+      const [other] = rowOf(candidate.record, candidate.choice, file);
+      if (other === undefined || mayBeKeyOfAnotherRow({ ...candidate, other })) return [];
+      const use = await lookUp(other.key);
+      return use?.kind === 'committed' ? [{ ...candidate, other, offset: use.offset }] : [];
+    });
+    if (found.length === 0) continue;
+    const sharedContent = await compare(found);
+    for (const choice of choices[kind]) {
+      const matches = found.filter((match) => match.choice === choice);
+      const imported = await findImported(matches, sharedContent, (match) => matches.length < rows.length && restsOnCounters(match));
+      if (imported !== undefined) throw refusal(imported, file);
+    }
+  }
+}
+
+function refusal({ record, offset, choice, isReordered }: Match, { name, wayOut }: KeyedFile): CommandError {
+  const flags = shellLine(choice.flatMap((field) => ['--key-field', field.name]));
+  const how = isReordered ? 'the key fields in another order' : 'other key fields';
+  return new CommandError(`${name}: line ${record.line}: it was imported at offset ${offset}, with ${how}`, {
+    exit: EXIT.conflict,
+    code: 'KEY_REUSED',
+    hint: isReordered
+      ? `nothing was sent: this order would commit the imported rows again, so pass ${flags}`
+      : `nothing was sent: these key fields would commit the imported rows again, so pass ${flags} instead, or remove those rows${wayOut}`,
+  });
+}
+
+/** Matches that may be chance count only together: if each equals its transaction, and they are not all one payment. */
+async function findImported(
+  matches: readonly Match[],
+  sharedContent: SharedContent,
+  mayBeChance: (match: Match) => boolean,
+): Promise<Match | undefined> {
+  for (const match of matches.filter((one) => !mayBeChance(one))) {
+    const content = await sharedContent(match);
+    // Only an import makes a hashed key. Any writer may have chosen a single value as its key.
+    if (content !== undefined && (content !== '' || match.choice.length > 1)) return match;
+  }
+  const doubtful = matches.filter(mayBeChance);
+  const contents = new Set(await collect(doubtful, async (match) => [await sharedContent(match)]));
+  contents.delete('');
+  return contents.size > 1 && !contents.has(undefined) ? doubtful[0] : undefined;
+}
+
+/** A field is replaced by one with similar values: the value date of a row may be the booking date of an equal one. */
+function mayBeKeyOfAnotherRow({ parts, other, isReordered }: Omit<Match, 'offset'>): boolean {
+  if (isReordered || parts.length === 1 || parts.length !== other.parts.length) return false;
+  return other.parts.every((part, at) => part === parts[at] || (/\d/.test(part) && /\d/.test(parts[at] ?? '')));
+}
+
+function restsOnCounters({ parts, other, isReordered }: Match): boolean {
+  return other.parts.every((part, at) => COUNTER.test(part) || (isReordered && part === parts[at]));
+}
+
+/** The members of the first record. */
+async function columnsOf(file: KeyedFile): Promise<string[]> {
+  for await (const items of file.records()) for (const item of items) if (item.kind === 'record') return Object.keys(Object(item.value));
+  return [];
+}
+
+/** Includes the first and the last row, where exports overlap. */
+async function sampleOf(file: KeyedFile, rowsMax: number): Promise<Row[]> {
+  let sample: ImportRecord[] = [];
+  let last: ImportRecord[] = [];
+  let [seen, step] = [0, 1];
+  for await (const items of file.records())
+    for (const item of items) {
+      if (item.kind === 'bad') continue;
+      last = [item];
+      if (seen++ % step !== 0 || sample.push(item) < rowsMax) continue;
+      sample = sample.filter((_, at) => at % 2 === 0);
+      step *= 2;
+    }
+  const rows = [...new Set([...sample, ...last])].flatMap((record) => rowOf(record, file.keyFields, file));
+  // The postings of a transaction share its key.
+  return [...new Map(rows.map((row) => [row.key, row])).values()];
+}
+
+/** Includes the first and the last row. */
+function evenlySpaced(rows: readonly Row[], rowsMax: number): readonly Row[] {
+  if (rows.length <= rowsMax) return rows;
+  const kept = new Set(Array.from({ length: rowsMax }, (_, at) => Math.round((at * (rows.length - 1)) / (rowsMax - 1))));
+  return rows.filter((_, at) => kept.has(at));
+}
+
+/** None if the fields give the record no valid key. */
+function rowOf(record: ImportRecord, fields: KeyChoice, { counts }: KeyedFile): Row[] {
+  try {
+    const parts = keyParts(record, fields);
+    const key = keyOf(parts, counts.of(record));
+    return key === '' || Buffer.byteLength(key) > KEY_BYTES_MAX ? [] : [{ record, key, parts }];
+  } catch (error) {
+    if (error instanceof RangeError) return [];
+    throw error;
+  }
+}
+
+async function collect<In, Out>(items: readonly In[], read: (item: In) => Promise<Out[]>): Promise<Out[]> {
+  const results: Out[] = [];
+  for (let at = 0; at < items.length; at += LOOKUPS_IN_FLIGHT_MAX)
+    results.push(...(await Promise.all(items.slice(at, at + LOOKUPS_IN_FLIGHT_MAX).map(read))).flat());
+  return results;
+}
