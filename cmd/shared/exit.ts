@@ -139,6 +139,7 @@ const COMMANDS: readonly (readonly [string | RegExp, string])[] = [
   [/`snapshots\(\{ partition: (\d+) \}\)\.list\(\)`/g, '`ledgerline snapshot list --partition $1`'],
   ['`ledger.accounts({ partition })`', '`--partition`'],
   ["`update({ status: 'open' })`", '`ledgerline accounts update ID --key KEY --status open`'],
+  ['`get` shows `budgetUsed`', '`ledgerline accounts show ID` shows what is left'],
   ['with `update`', 'with `ledgerline accounts update`'],
   ["`excess: 'forced'`", '`--excess forced`'],
   ['with `excess`', 'with `--excess`'],

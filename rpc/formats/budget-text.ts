@@ -10,6 +10,8 @@ import { isJson } from './transaction-json.ts';
 export interface WrittenBudget {
   readonly amounts: readonly (readonly [period: BudgetPeriod, text: string])[];
   readonly timeZone: string;
+  /** Otherwise `timeZone` is the default. */
+  readonly namesZone: boolean;
 }
 
 /** Such as `day=1.00,timeZone=UTC`. */
@@ -44,7 +46,7 @@ export function writtenBudget(members: readonly (readonly [name: string, value: 
     return text === undefined ? [] : [[period, text] as const];
   });
   if (amounts.length === 0) throw new RangeError('has no amount for day, week or month');
-  return { amounts, timeZone: values.get('timeZone') ?? DEFAULT_TIME_ZONE };
+  return { amounts, timeZone: values.get('timeZone') ?? DEFAULT_TIME_ZONE, namesZone: values.has('timeZone') };
 }
 
 /** Throws like `parseBudget`. It is slow, so check each zone once. */

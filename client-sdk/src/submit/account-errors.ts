@@ -105,6 +105,11 @@ const REASONS: Readonly<Record<AccountDeclineReason, Explain>> = {
   ],
 };
 
+const GROUP_ASSET_MISMATCH: Explain = (account) => [
+  `the asset of account ${account} differs from that of the new member of its group`,
+  'a budget group needs the asset of its members: open one group for each asset',
+];
+
 /** How 0.8.0 rejects `budget` and `budgetGroups`. */
 const UNKNOWN_BUDGET_FIELD = /^account operation \d+: the (?:open|update) has the unknown field [67]\b/;
 
@@ -113,12 +118,18 @@ interface DeclineDetails extends Pick<ErrorDetails, 'key' | 'offset' | 'attempts
   readonly duplicate: boolean;
   /** The request is known to have only legs. Otherwise the `leg` of the decline also counts other operations. */
   readonly hasOnlyLegs?: boolean;
+  /** The declined operation is known to name budget groups. */
+  readonly namesGroups?: boolean;
 }
 
 /** A decline is committed under the key, so it resolves all earlier attempts: its outcome is always `none`. */
-export function declinedError(declined: AccountDecline, { partition, hasOnlyLegs, ...details }: DeclineDetails): LedgerlineError {
+export function declinedError(
+  declined: AccountDecline,
+  { partition, hasOnlyLegs, namesGroups, ...details }: DeclineDetails,
+): LedgerlineError {
   const { reason, leg, account } = declined;
-  const [message, advice] = REASONS[reason](JSON.stringify(account ?? ''), partition);
+  const explain = namesGroups && reason === 'ASSET_MISMATCH' ? GROUP_ASSET_MISMATCH : REASONS[reason];
+  const [message, advice] = explain(JSON.stringify(account ?? ''), partition);
   const hint = `${advice}. No money moved. Every retry under this key is declined again, so ${NEW_ATTEMPT}`;
   return new LedgerlineError('DECLINED', `${message} (${reason}, ${hasOnlyLegs ? 'leg' : 'position'} ${leg})`, {
     ...details,

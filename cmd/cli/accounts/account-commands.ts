@@ -73,7 +73,7 @@ export const UPDATE = command('update [account]', 'Change the limits, budget, st
   id: text(POSITIONAL_ALIAS),
   min: text('Lowest available balance, e.g. -100.00, or none'),
   max: text('Highest balance, e.g. 5000.00, or none'),
-  budget: text('The whole new budget, e.g. day=50.00,month=900.00,timeZone=Asia/Tokyo, or none'),
+  budget: text('The whole new budget, e.g. day=50.00,week=none,timeZone=Asia/Tokyo, or none'),
   'budget-groups': text('All accounts whose budgets also limit it, e.g. family,company, or none'),
   status: text('New status: open, frozen or closed'),
   metadata: text('A JSON object of at most 1 KiB, which replaces the current one'),

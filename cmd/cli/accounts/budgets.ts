@@ -4,27 +4,76 @@ import type { Account } from '@ledgerline/client';
 import { BUDGET_PERIODS, type Budget } from '#model/budget.js';
 import { messageOf } from '../../../consensus/vocabulary/message-of.ts';
 import { decimalText } from '../../../rpc/formats/amounts.ts';
-import { budgetOf, checkTimeZone, formatBudget, formatGroups, parseBudget, parseGroups } from '../../../rpc/formats/budget-text.ts';
+import {
+  budgetOf,
+  checkTimeZone,
+  formatBudget,
+  formatGroups,
+  parseBudget,
+  parseGroups,
+  type WrittenBudget,
+} from '../../../rpc/formats/budget-text.ts';
 import type { Column } from '../../../rpc/formats/statement-csv.ts';
-import { usageError } from '../../shared/exit.ts';
+import type { TimeZone } from '../../../rpc/formats/time-zone.ts';
+import { type CommandError, usageError } from '../../shared/exit.ts';
+import { shellLine } from '../../shared/shell.ts';
 import { parseUnsigned } from './arguments.ts';
 import { tableOf } from './listing.ts';
 
-/** Returns `null` for `none`, and otherwise a function that converts the decimals once the asset is known. */
-export function parseBudgetFlag(text: string | undefined): ((asset: string) => Budget) | null | undefined {
+/** The value of `--budget`. An amount of `none` confirms that the budget has no such period. */
+export interface BudgetFlag {
+  readonly text: string;
+  readonly written: WrittenBudget;
+  /** Converts the decimals. */
+  readonly inAsset: (asset: string) => Budget;
+}
+
+/** Returns `null` for `none`. */
+export function parseBudgetFlag(text: string | undefined): BudgetFlag | null | undefined {
   if (text === undefined) return undefined;
   if (text === 'none') return null;
   const parse = () => {
     const budget = parseBudget(text);
+    if (budget.amounts.every(([, amount]) => amount === 'none')) throw new RangeError('has no amount for day, week or month');
     checkTimeZone(budget);
     return budget;
   };
   const written = parseFlag(text, parse, { flag: '--budget', example: 'day=50.00,month=900.00,timeZone=Asia/Tokyo' });
-  return (asset) =>
-    budgetOf(written, (decimal, period) => {
+  const inAsset = (asset: string) =>
+    budgetOf({ ...written, amounts: written.amounts.filter(([, amount]) => amount !== 'none') }, (decimal, period) => {
       const amount = parseUnsigned(decimal, { flag: `--budget ${period}`, noun: 'amount' });
       return typeof amount === 'bigint' ? amount : amount(asset);
     });
+  return { text, written, inAsset };
+}
+
+/**
+ * The error for a flag that would silently remove a period of the account's budget, or use UTC instead of the zone of
+ * that budget or of the command.
+ */
+export function incompleteBudgetError(
+  { text, written }: BudgetFlag,
+  { account, timeZone }: { readonly account?: Account | undefined; readonly timeZone?: TimeZone | undefined },
+): CommandError | undefined {
+  const named = new Map(written.amounts);
+  const omitted: string[] = [];
+  const amounts = BUDGET_PERIODS.flatMap((period) => {
+    const current = account?.budget?.[period];
+    if (named.has(period)) return `${period}=${named.get(period)}`;
+    if (account === undefined || current === undefined) return [];
+    omitted.push(period);
+    return `${period}=${decimalText(current, account.asset)}`;
+  });
+  const zones = [account?.budget?.timeZone, timeZone?.name].filter((zone) => zone !== undefined);
+  if (!written.namesZone && zones.some((zone) => zone !== written.timeZone)) omitted.push('timeZone');
+  if (omitted.length === 0) return undefined;
+  const complete = [...amounts, `timeZone=${(written.namesZone ? undefined : zones[0]) ?? written.timeZone}`].join(',');
+  const why = account?.budget === undefined ? 'which --time-zone and LEDGERLINE_TIME_ZONE do not set' : 'but replaces the whole budget';
+  const changes = omitted.map((name) => (name === 'timeZone' ? 'timeZone=UTC' : `${name}=none`));
+  return usageError(
+    `--budget '${text}' omits ${omitted.join(' and ')}, ${why}`,
+    `nothing was sent: pass ${shellLine(['--budget', complete])} (or write ${changes.join(' and ')} if you mean that)`,
+  );
 }
 
 export function parseGroupsFlag(text: string | undefined): string[] | undefined {

@@ -1,6 +1,8 @@
 // `ledgerline accounts open`, `update` and `close-period`.
 
+import type { Budget } from '#model/budget.js';
 import { hasKnownDecimals } from '../../../rpc/formats/amounts.ts';
+import { formatBudget } from '../../../rpc/formats/budget-text.ts';
 import { escapedLine } from '../../../rpc/formats/printable.ts';
 import { timeText } from '../../../rpc/formats/time-zone.ts';
 import { type ExitCode, usageError } from '../../shared/exit.ts';
@@ -8,7 +10,7 @@ import type { CommandContext } from '../common/context.ts';
 import type { ArgumentsOf } from '../common/declaration.ts';
 import type { CLOSE_PERIOD, OPEN, UPDATE } from './account-commands.ts';
 import { accountIds, either, parseFixedTime, parseLimit, parseMetadata, parseStatus, type TypedAmount } from './arguments.ts';
-import { parseBudgetFlag, parseGroupsFlag } from './budgets.ts';
+import { type BudgetFlag, incompleteBudgetError, parseBudgetFlag, parseGroupsFlag } from './budgets.ts';
 import { type AccountsContext, withAccounts } from './connection.ts';
 import { withoutUndefined } from './without-undefined.ts';
 import { parseAnyWrite, receiptJson, runWrite } from './write.ts';
@@ -23,8 +25,10 @@ export async function runOpen(args: ArgumentsOf<typeof OPEN>, context: CommandCo
     throw usageError(`--asset '${escapedLine(asset)}' ${STRAY}`, 'remove them; a file from Windows ends each line with a carriage return');
   const min = limitIn(asset, parseLimit(args.min, { flag: '--min' }));
   const max = limitIn(asset, parseLimit(args.max, { flag: '--max' }));
-  const budgetIn = parseBudgetFlag(args.budget);
-  const budget = budgetIn === null ? null : budgetIn?.(asset);
+  const budgetFlag = parseBudgetFlag(args.budget);
+  const budget = budgetFlag === null ? null : budgetFlag?.inAsset(asset);
+  const incomplete = budgetFlag && incompleteBudgetError(budgetFlag, context);
+  if (incomplete) throw incomplete;
   const budgetGroups = parseGroupsFlag(args.budgetGroups);
   const metadata = parseMetadata(args.metadata);
   const common = parseAnyWrite(args, context);
@@ -50,11 +54,39 @@ export async function runUpdate(args: ArgumentsOf<typeof UPDATE>, context: Comma
   const status = parseStatus(args.status, '--status');
   if ([min, max, budget, budgetGroups, metadata, status].every((value) => value === undefined))
     throw usageError('no change was given', 'give at least one of --min, --max, --budget, --budget-groups, --status and --metadata');
-  return runWrite(args, context, async ({ assets }) => {
-    const asset = [min, max, budget].some((limit) => typeof limit === 'function') ? await assets.find([id]) : '';
-    const limits = { min: limitIn(asset, min), max: limitIn(asset, max), budget: budget === null ? null : budget?.(asset) };
-    return ['update', { id, ...limits, budgetGroups, status, metadata }];
-  });
+  const hasDecimals = [min, max, budget?.inAsset].some((limit) => typeof limit === 'function');
+  const limitsOf = async ({ assets }: AccountsContext) => {
+    const asset = hasDecimals ? await assets.find([id]) : '';
+    return { min: limitIn(asset, min), max: limitIn(asset, max), budget: budget === null ? null : budget?.inAsset(asset) };
+  };
+  const describeBudget = async (client: AccountsContext) =>
+    budgetResult((await limitsOf(client)).budget ?? null, client.assets.of(id) ?? '');
+  return runWrite(
+    args,
+    context,
+    async (client) => {
+      const limits = await limitsOf(client);
+      if (budget) await checkWholeBudget(budget, { id, key: args.key }, client);
+      return ['update', { id, ...limits, budgetGroups, status, metadata }];
+    },
+    budget === undefined ? undefined : describeBudget,
+  );
+}
+
+/** A used key changes nothing, so a retry gets its first result whatever the budget has become. */
+async function checkWholeBudget(
+  budget: BudgetFlag,
+  { id, key }: { readonly id: string; readonly key: string },
+  { ledger, accounts, signal, timeZone }: AccountsContext,
+): Promise<void> {
+  const incomplete = incompleteBudgetError(budget, { account: await accounts.get(id, { signal }), timeZone });
+  if (incomplete === undefined) return;
+  const { kind } = await ledger.lookup(key, { partition: accounts.partition, signal, linearizable: true });
+  if (kind === 'not-yet') throw incomplete;
+}
+
+function budgetResult(budget: Budget | null, asset: string) {
+  return { json: { budget }, line: `budget ${budget === null ? 'none' : formatBudget(budget, asset)}` };
 }
 
 export async function runClosePeriod(args: ArgumentsOf<typeof CLOSE_PERIOD>, context: CommandContext): Promise<ExitCode> {

@@ -3,6 +3,7 @@
 import { isUtf8 } from 'node:buffer';
 import { existsSync, readFileSync } from 'node:fs';
 import { closestMatch } from 'leven';
+import type { Options } from 'yargs';
 import { usageError } from '../../shared/exit.ts';
 
 /** For each command, the arguments that may be empty or whose handler reports a more specific error. */
@@ -32,6 +33,15 @@ export function checkSingle(argv: Readonly<Record<string, unknown>>, lists: read
     if (Array.isArray(value) && name !== '_' && name.length > 1 && !lists.includes(name)) {
       throw usageError(`--${name} was given ${value.length} times`, 'give it once');
     }
+  }
+}
+
+/** Rejects `--no-NAME` for a flag that takes a value, which the parser would set to `false`. */
+export function checkNotNegated(argv: Readonly<Record<string, unknown>>, flags: Readonly<Record<string, Options>>): void {
+  for (const [name, { type, describe = '' }] of Object.entries(flags)) {
+    if (type === 'boolean' || ![argv[name]].flat().includes(false)) continue;
+    const hint = describe.includes('or none') ? `write --${name} none` : 'give it a value, or omit it';
+    throw usageError(`--${name} takes a value, so --no-${name} is not a flag`, hint);
   }
 }
 

@@ -3,7 +3,7 @@
 import type { Argv, Options, PositionalOptions } from 'yargs';
 import { type ExitCode, usageError } from '../../shared/exit.ts';
 import { noticesOf, RETIRED_FLAGS, RETIRED_VARIABLES, type RetiredVariable } from '../../shared/retired-names.ts';
-import { checkSingle } from './argument-checks.ts';
+import { checkNotNegated, checkSingle } from './argument-checks.ts';
 import type { CommandContext, Context } from './context.ts';
 import { isConnectionFlag, parseTimeZone } from './flags.ts';
 import { commandWithoutPartition } from './omitted-partitions.ts';
@@ -101,6 +101,7 @@ export function route<D extends Declaration>(
       (inner) => declare(inner, host),
       (argv) => {
         checkSingle(argv, lists);
+        checkNotNegated(argv, flags);
         reportRetired(argv, host, usage);
         const timeZone = 'time-zone' in flags ? parseTimeZone(argv.timeZone as string | undefined, host.context.env) : undefined;
         const context = { ...host.context, timeZone, words: host.args, withoutPartition: commandWithoutPartition(argv, host.args) };

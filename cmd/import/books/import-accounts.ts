@@ -99,9 +99,10 @@ function accountOf(record: ImportRecord, reader: RowReader, zones: Set<string>):
   if (fields.status === 'frozen' || fields.status === 'closed') losses.push('frozen and closed accounts are imported with the status open');
   if (isListed && fields.heldDebits !== '0') losses.push('holds are not imported, so the money that they reserve becomes available');
   if ('final' in fields && !('min' in fields)) losses.push('a list of past balances has no limits, so the accounts get the default ones');
-  if (isListed && Object.values(fields.budgetUsed ?? {}).some((used) => used !== '0'))
-    losses.push('what is used of a budget is not imported, so its current period starts at zero');
   const account = { id, asset, min, max, ...budgetSettingsOf(record, reader, { id, asset, isListed, zones }), metadata };
+  // Only the JSON of an account shows whether anything is used.
+  if (isListed ? Object.values(fields.budgetUsed ?? {}).some((used) => used !== '0') : account.budget !== undefined)
+    losses.push('what is used of a budget is not imported, so its current period starts at zero');
   return { kind: 'row', line: record.line, losses, account, tags: reader.tags([record]) };
 }
 

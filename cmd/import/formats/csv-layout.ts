@@ -198,6 +198,8 @@ function withoutHeader(first: Candidate | undefined, options: LayoutOptions): Cs
 }
 
 function noHeader(candidates: readonly Candidate[], { file, keyFields }: LayoutOptions): CommandError {
+  if (candidates.some(({ cells }) => /^ID +ASSET +BALANCE /.test(cells[0] ?? '')))
+    return usageError(`${file}: this is a table for reading, not CSV`, 'write the file with `ledgerline accounts list -o csv`');
   const guess = widest(candidates);
   const missing = keyFields.filter((name) => positionsOf(guess?.cells ?? [], name).length === 0);
   const names = (missing.length > 0 ? missing : keyFields).map((name) => `'${name}'`).join(', ');

@@ -18,6 +18,7 @@ import { reusedKeyHint } from './reused-key.ts';
 const SEND_ALONE_FRACTION = 1 / 16;
 /** With `--skip-bad`, the maximum number of bad lines to report individually. */
 const REPORTED_BAD_LINES_MAX = 20;
+const SAME_KIND = 'If the file was imported with --transfers or --postings, pass that flag again';
 export const RERUN = 'run the same command again: committed records are recognized by their keys and are not duplicated';
 
 export interface ImportTotals {
@@ -168,7 +169,7 @@ export class Importer {
     const isBadLine = ['TOO_LARGE', 'TOO_MANY_LOCKS', 'KEY_REUSED', 'VOID', 'INVALID'].includes(report.code);
     if (isBadLine) {
       // It may be the same payment in a different format. Under a new key it would be committed twice.
-      const advice = report.code === 'KEY_REUSED' ? ` (${reusedKeyHint(error, this.#plan.partition) ?? report.hint})` : '';
+      const advice = report.code === 'KEY_REUSED' ? ` (${reusedKeyHint(error, this.#plan.partition) ?? report.hint}. ${SAME_KIND})` : '';
       this.#handleBad(line, { reason: `${report.code}: ${report.message}${advice}` });
       return;
     }

@@ -32,15 +32,61 @@ test('show prints what is used and left, and an update replaces or removes each 
   const [header, groups] = ['ACCOUNT PERIOD BUDGET USED LEFT TIME ZONE', ['', 'ACCOUNT BUDGET GROUPS', 'card family,fees']];
   assert.deepEqual(await tables(), ['', header, `card day 1.00 0.80 0.20 ${timeZone}`, `card week 3.00 0.80 2.20 ${timeZone}`, ...groups]);
   assert.deepEqual((await json('accounts show family'))[0].budgetUsed, { month: '80' });
-  assert.match((await run('transfer --key dinner --from card --to shop --amount 0.21')).err, /BUDGET_EXCEEDED/);
+  const { err } = await run('transfer --key dinner --from card --to shop --amount 0.21');
+  assert.match(err, /BUDGET_EXCEEDED.*`ledgerline accounts show ID`/s);
 
-  await out(`accounts update card --key lower --budget day=0.50,timeZone=${timeZone}`);
+  await out(`accounts update card --key lower --budget day=0.50,week=none,timeZone=${timeZone}`);
   assert.deepEqual(await tables(), ['', header, `card day 0.50 0.80 0.00 ${timeZone}`, ...groups]);
   assert.match(await out('accounts transaction lower'), /budget day=0\.50,timeZone=\S+ budget groups family,fees/);
   await out('accounts update card --key no-budget --budget none');
   assert.deepEqual(await tables(), groups);
   await out('accounts update card --key no-groups --budget-groups none');
   assert.deepEqual(await tables(), []);
+});
+
+test('an update must name every period and the zone that the account has, and prints the budget', async (context) => {
+  const { out, json, assertRefused, accounts } = await openBank(context);
+  await out('accounts open card --asset EUR/2 --budget day=1.00,week=3.00,timeZone=Asia/Tokyo');
+  const complete = /--budget day=1\.50,week=3\.00,timeZone=Asia\/Tokyo /;
+  await assertRefused('accounts update card --key k --budget', [
+    ['day=1.50', complete],
+    ['day=1.50,week=3.00', complete],
+    ['day=1.50,timeZone=Asia/Tokyo', complete],
+    ['day=1.50,week=none', /--budget day=1\.50,week=none,timeZone=Asia\/Tokyo /],
+  ]);
+  assert.match(await out('accounts update card --key k --budget day=1.50,week=none,timeZone=UTC'), /^budget day=1\.50,timeZone=UTC$/m);
+  assert.deepEqual((await accounts.get('card'))?.budget, { day: 150n, timeZone: 'UTC' });
+  assert.deepEqual((await json('accounts update card --key raise --budget day=2.00')).budget, { day: '200', timeZone: 'UTC' });
+});
+
+test('a retry of an update returns its first result, although the account has more periods by then', async (context) => {
+  const { json, accounts } = await openBank(context);
+  const update = () => json('accounts update alice --key first --budget day=1.00');
+  const first = await update();
+  const budget = { day: 5n, month: 9n, timeZone: 'Asia/Tokyo' };
+  await accounts.update({ key: 'later', id: 'alice', budget });
+  assert.deepEqual([await update(), (await accounts.get('alice'))?.budget], [{ ...first, duplicate: true }, budget]);
+});
+
+test('--time-zone does not stand in for the zone of a budget', async (context) => {
+  const { out, assertRefused } = await openBank(context);
+  const flags = '--time-zone America/Los_Angeles --budget day=10.00';
+  for (const command of ['open card --asset EUR/2', 'update alice --key k'])
+    await assertRefused(`accounts ${command}`, [[flags, /--budget day=10\.00,timeZone=America\/Los_Angeles\b/]]);
+  await out(`accounts open card --asset EUR/2 ${flags},timeZone=UTC`);
+});
+
+test('hints name the asset of a group, the format of a list, and a forgotten --transfers', async (context) => {
+  const { run, out, file } = await openBank(context);
+  for (const command of ['open yen --asset JPY', 'update coin --key k']) {
+    await out('accounts open coin --asset XAU/0');
+    const { err } = await run(`accounts ${command} --budget-groups shop`);
+    assert.match(err, /ASSET_MISMATCH.*a budget group needs the asset of its members/s);
+  }
+  assert.match((await run('import --accounts', await file(await out('accounts list'), 'list.txt'))).err, /accounts list -o csv/);
+  const path = await file('id,payer,to,amount\nrow-1,bank,shop,1.00\n');
+  await out('import --transfers --column from=payer', path);
+  assert.match((await run('import', path)).err, /KEY_REUSED.*--transfers/s);
 });
 
 test('a malformed budget or list of groups is a usage error', async (context) => {
@@ -52,6 +98,10 @@ test('a malformed budget or list of groups is a usage error', async (context) =>
     ['--budget day=-1.00', /is negative/],
     ['--budget day=1.00,day=2.00', /has day twice/],
     ['--budget timeZone=UTC', /has no amount/],
+    ['--budget day=none', /has no amount/],
+    ['--budget day=1.00,day=none', /has day twice/],
+    ['--no-budget', /--budget takes a value.*--budget none/s],
+    ['--no-budget-groups', /--budget-groups none/],
     ['--budget day=1.00,timeZone=Mars/Olympus', /'Mars\/Olympus', which is not recognized/],
     ['--budget day=1.00,timeZone=+01:00', /is not an IANA name/],
     ['--budget-groups shop,', /is not a list of account ids/],
@@ -66,7 +116,7 @@ for (const format of ['csv', 'json', 'ndjson']) {
     const list = await source.out(`accounts list -o ${format}`);
     const { committed, declined, notes } = await runImporter(copy.testing.ledger, '--accounts', list);
     assert.deepEqual([committed, declined, await settingsOf(copy)], [3, [], await settingsOf(source)]);
-    (format === 'csv' ? assert.doesNotMatch : assert.match)(notes, /what is used of a budget is not imported/);
+    assert.match(notes, /what is used of a budget is not imported/);
     const offset = await copy.offset();
     assert.deepEqual([(await runImporter(copy.testing.ledger, '--accounts', list)).duplicates, await copy.offset()], [7, offset]);
   });
