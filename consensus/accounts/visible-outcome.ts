@@ -14,7 +14,7 @@ import {
   writeMovements,
 } from '#model/outcome.js';
 import type { TransferOutcome, TransferRow } from '#model/transfer-row.js';
-import type { Decline } from '../vocabulary/accounts.ts';
+import type { AccountOperation, Decline } from '../vocabulary/accounts.ts';
 import type { Label } from '../vocabulary/posted.ts';
 import type { Grant } from './grant.ts';
 import { EXPIRY_TYPE } from './outcome.ts';
@@ -102,12 +102,14 @@ function visibleDecline(grant: Grant, { decline, attempted }: Outcome): Outcome[
 }
 
 /**
- * The same for a decline from the key index, which lacks the payer. An account that the caller may debit stays, because
- * it may be that payer.
+ * The same for a decline from the key index, which lacks the payer. `retried` are the operations of a retry of the
+ * declined request, which may show that the account is that payer.
  */
-export function visibleIndexedDecline(grant: Grant | undefined, decline: Decline): Decline {
+export function visibleIndexedDecline(grant: Grant | undefined, decline: Decline, retried: readonly AccountOperation[] = []): Decline {
   const { reason, account } = decline;
-  const isShown = reason !== 'BUDGET_EXCEEDED' || grant?.allows('read', account) || grant?.allows('debit', account);
+  const operation = retried[decline.operation ?? decline.leg];
+  const isPayer = (operation?.kind === 'leg' || operation?.kind === 'hold') && operation.from === account;
+  const isShown = reason !== 'BUDGET_EXCEEDED' || isPayer || grant?.allows('read', account);
   return isShown ? decline : { ...decline, account: '' };
 }
 

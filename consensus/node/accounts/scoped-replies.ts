@@ -67,8 +67,10 @@ export class ScopedReplies {
       (outcome &&
         (isOwnTransaction(grant, { key }, outcome) ? checkOutcome(grant, outcome, submission.accounts?.operations) : checkKey(grant, key)));
     if (violation !== undefined) return forbidden(scope, violation);
-    if (result.kind === 'refused' && result.decline !== undefined)
-      return { ...result, decline: visibleIndexedDecline(grant, result.decline) };
+    if (result.kind === 'refused' && result.decline !== undefined) {
+      const retried = result.code === 'DECLINED' ? submission.accounts?.operations : undefined;
+      return { ...result, decline: visibleIndexedDecline(grant, result.decline, retried) };
+    }
     return result.kind === 'committed' && outcome !== undefined ? { ...result, accountOutcome: visibleOwnOutcome(grant, outcome) } : result;
   }
 }
