@@ -4,6 +4,7 @@ import { type TestContext, test } from 'node:test';
 import { inspect } from 'node:util';
 import { type AccountOpen, Ledgerline } from '@ledgerline/client';
 import { collect } from '../../../support/account-journal.ts';
+import { blockIn } from '../../../support/page.ts';
 import { submitPlain } from '../../../support/plain-grpc.ts';
 import { bankOf, declineOf } from './bank.ts';
 
@@ -165,7 +166,8 @@ test('a zone that is already in the next month resets the count, and an earlier 
 
 test('no response about a declined key names a group that the caller may not read', async (t) => {
   const { accounts, memory, key } = await budgetsOf(t, [{ ...FAMILY, budget: { month: 5n } }, CARD]);
-  const grant = (read: string[]) => accounts.grant({ key: key(), name: 'app', keyPrefix: 'app:', debit: ['card'], credit: ['shop'], read });
+  const grant = (read: string[], debit = ['card']) =>
+    accounts.grant({ key: key(), name: 'app', keyPrefix: 'app:', debit, credit: ['shop'], read });
   await grant(['family']);
   await using app = await Ledgerline.connect(memory.url, { onBehalfOf: { name: 'app', role: 'scoped' } });
   const pay = (key: string, amount = 6n) => app.accounts().transfer({ key, from: 'card', to: 'shop', amount });
@@ -179,7 +181,50 @@ test('no response about a declined key names a group that the caller may not rea
   await grant([]);
   assert.deepEqual(await naming('family', 'app:first'), [false, false, false, false]);
   await assert.rejects(pay('app:first'), { reason: 'BUDGET_EXCEEDED', message: /of a budget \(/ });
+  // Only a retry shows that the stored account is the payer.
+  assert.deepEqual([await naming('card', 'app:second'), await naming('card', 'app:second')], Array(2).fill([true, false, false, false]));
+  await grant(['card'], ['card', 'family']);
+  assert.deepEqual(await naming('family', 'app:first'), [false, false, false, false]);
   assert.deepEqual(await naming('card', 'app:second'), [true, true, true, true]);
+  const guess = await app
+    .accounts()
+    .transfer({ key: 'app:first', from: 'family', to: 'shop', amount: 6n })
+    .catch((error) => error);
+  assert.deepEqual([guess.code, guess.declined.account], ['KEY_REUSED', undefined]);
+});
+
+test('the card on a shared wallet counts each payment once, and cannot pay without the wallet', async (t) => {
+  const { ledger, accounts } = await bankOf(t, { startTime: MONDAY_NOON });
+  await accounts.open([{ id: 'mint', asset: 'JPY', min: null }, ...['wallet', 'cafe'].map((id) => ({ id, asset: 'JPY' }))]);
+  await accounts.transfer({ key: 'top-up', from: 'mint', to: 'wallet', amount: 1_000n });
+  const code = [0, 1].map((index) => blockIn('docs/budgets.md#cards-on-a-shared-wallet', 'ts', index)).join('');
+  const example = new Function('ledger', 'accounts', `return (async () => {\n${code}})();`);
+  const state = async () => (await accounts.get(['wallet', 'card', 'cafe', 'family'])).map((one) => [one?.balance, one?.budgetUsed]);
+  const expected = [
+    [920n, undefined],
+    [0n, { day: 80n }],
+    [80n, undefined],
+    [0n, { month: 80n }],
+  ];
+  for (const run of ['first', 'retry']) {
+    await example(ledger, accounts);
+    assert.deepEqual(await state(), expected, run);
+  }
+  const [fund, pay] = [
+    { from: 'wallet', to: 'card' },
+    { from: 'card', to: 'cafe' },
+  ];
+  await declineOf(accounts.transfer({ key: 'one-leg', ...pay, amount: 1n }), 'INSUFFICIENT_FUNDS');
+  const authorise = (key: string, amount: bigint) =>
+    ledger
+      .begin({ key, type: 'card.v1' })
+      .transfer({ ...fund, amount })
+      .hold({ id: key, ...pay, amount })
+      .commit();
+  await declineOf(authorise('large', 21n), 'BUDGET_EXCEEDED');
+  await authorise('cancelled', 20n);
+  await ledger.begin({ key: 'cancel', type: 'card.v1' }).release({ hold: 'cancelled' }).reverse({ of: 'cancelled' }).commit();
+  assert.deepEqual(await state(), expected);
 });
 
 test('a repeated `open` may name the current or the original value of each setting', async (t) => {
