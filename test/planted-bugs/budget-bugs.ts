@@ -51,6 +51,20 @@ export const BUDGET_BUGS = {
     replace: 'false ? 0',
     unit: MODEL,
   },
+  'exact-fit-declined': {
+    story: 'A payment of exactly what a budget leaves is declined.',
+    file: RULES,
+    find: 'roomIn(one, amount, calendar, planned) < amount',
+    replace: 'roomIn(one, amount + 1n, calendar, planned) <= amount',
+    unit: MODEL,
+  },
+  'decline-is-counted': {
+    story: 'The leader counts a payment that a budget has declined, so each new attempt uses up more of it.',
+    file: RULES,
+    find: 'return owner && declined(',
+    replace: 'for (const count of owner?.settings.budgets.counts ?? []) count.used += amount; return owner && declined(',
+    unit: MODEL,
+  },
   'earlier-period-resets-count': {
     story: 'After a change of zone, or under a leader that lacks the zone, an earlier date is spent again.',
     file: RULES,
