@@ -66,7 +66,9 @@ test('commands.md: the conditional commands pay a bonus and close an empty walle
   assert.deepEqual([await balance('alice'), (await accounts.get('wallets:7'))?.status], [500n, 'closed']);
 });
 
-test('importing.md: the commands import records, transfers and books, and export January', async (context) => {
+test('importing.md: the commands import records, transfers and books, and export two months', {
+  skip: needs('hledger'),
+}, async (context) => {
   const { testing, balance, out } = await openBank(context);
   const postings = blockIn(`${IMPORTING}#postings`, 'csv');
   const cwd = await directoryWith(context, {
@@ -82,7 +84,10 @@ test('importing.md: the commands import records, transfers and books, and export
   const page = new Page(IMPORTING);
   for (const count of [1, 1, 2]) assert.match((await shell.run(page.next('ledgerline import'))).out, new RegExp(`\\b${count} committed`));
   for (const command of ['import --accounts', 'import --postings', 'accounts export']) await shell.run(page.next(`ledgerline ${command}`));
+  await shell.run(page.next('ledgerline accounts export'));
+  for (const report of [/Balance Sheet/, /Income Statement/]) assert.match((await shell.run(page.next('hledger'))).out, report);
   page.end();
+  assert.match(await readFile(join(cwd, 'february.journal'), 'utf8'), /shop +-11\.50 EUR/);
   assert.match(await readFile(join(cwd, 'january.csv'), 'utf8'), /^invoice-2,2026-01-30.*,shop,11\.50,.*order/m);
   await out('import --transfers', join(cwd, 'transfers.csv'));
   // Both sample files have the id `invoice-1`.

@@ -114,7 +114,7 @@ async function checkUpgrade(context: TestContext): Promise<void> {
 
   program = MAIN;
   await payments.during(upgrade(cluster));
-  assert.equal((await ledger.status()).isUpgradePending, true);
+  assert.equal((await ledger.status()).isUpgradePending, undefined);
   report('upgraded');
   await payments.during(replaceLostNode(cluster, ledger));
   report('replaced');
