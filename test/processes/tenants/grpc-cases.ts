@@ -5,7 +5,16 @@ import { readFileSync } from 'node:fs';
 import { Client, credentials, Metadata, type StatusObject } from '@grpc/grpc-js';
 import type { TlsOptions } from '@ledgerline/client';
 import protobuf from 'protobufjs';
-import { ACCEPTS_METADATA, CODE_TRAILER, OPERATIONS, type OperationKind } from '#protocol';
+import {
+  ACCEPTS_METADATA,
+  CODE_TRAILER,
+  decodeReadsResponse,
+  encodeReadsRequest,
+  ledgerService,
+  OPERATIONS,
+  type OperationKind,
+  STREAMED_METHODS,
+} from '#protocol';
 import type { DevCluster } from '../../../cmd/testkit/dev-cluster.ts';
 import { reflectionService } from '../../../rpc/clients/reflection.ts';
 import { READY_MS, until } from '../../support/processes.ts';
@@ -59,6 +68,7 @@ export class GrpcCaller {
   readonly #metadata = new Metadata();
   readonly #clients = new Map<string, Client>();
   #node = 0;
+  #usesReads = false;
 
   constructor(cluster: DevCluster, tls: TlsOptions, onBehalfOf?: string) {
     this.#cluster = cluster;
@@ -82,17 +92,36 @@ export class GrpcCaller {
     return reply;
   }
 
+  /** Meanwhile, sends the methods that Reads can carry over such a stream. A read that is not started is FORBIDDEN. */
+  async overReads(during: () => Promise<void>): Promise<void> {
+    this.#usesReads = true;
+    await during().finally(() => {
+      this.#usesReads = false;
+    });
+  }
+
   /** On the wire, every kind of method is a bidirectional stream. */
   callAt(address: string, path: string, fields: Fields): Promise<Reply> {
     const method = METHODS.get(path);
     const { resolvedRequestType: request, resolvedResponseType: response } = method ?? {};
     const raw = (bytes: Buffer): Buffer => bytes;
-    const stream = this.#clientOf(address).makeBidiStreamRequest(path, raw, raw, this.#metadata, { deadline: Date.now() + READY_MS });
-    stream.write(request ? Buffer.from(request.encode(request.fromObject({ ...COMMON_FIELDS, ...fields })).finish()) : LIST_SERVICES);
+    const streamed = this.#usesReads ? STREAMED_METHODS.find((name) => ledgerService[name].path === path) : undefined;
+    const called = streamed ? ledgerService.reads.path : path;
+    const stream = this.#clientOf(address).makeBidiStreamRequest(called, raw, raw, this.#metadata, { deadline: Date.now() + READY_MS });
+    const sent = request ? Buffer.from(request.encode(request.fromObject({ ...COMMON_FIELDS, ...fields })).finish()) : LIST_SERVICES;
+    stream.write(
+      streamed ? encodeReadsRequest({ reads: [{ id: 1, method: streamed, request: sent, timeoutMs: 0 }], cancelled: [] }) : sent,
+    );
     if (method?.requestStream !== true && method !== undefined) stream.end();
     let text = '';
     return new Promise<Reply>((resolve) => {
-      stream.on('data', (bytes: Buffer) => {
+      stream.on('data', (received: Buffer) => {
+        const [reply] = streamed ? decodeReadsResponse(received).replies : [];
+        if (reply?.response.length === 0) {
+          const code = reply.status === 0 ? 'FORBIDDEN' : reply.trailers.find(({ key }) => key === CODE_TRAILER)?.value;
+          return resolve({ code: code ?? `status ${reply.status}`, text: reply.details });
+        }
+        const bytes = Buffer.from(reply?.response ?? received);
         const message = response?.toObject(response.decode(bytes), { enums: String, longs: Number }) ?? {};
         text += `${bytes.toString()} ${textOf(message)}`;
         if (path === `${LEDGER}Submit` && message.results === undefined) return;
@@ -198,6 +227,8 @@ const each = (prefix: string, names: readonly string[], caseOf: (path: string) =
   Object.fromEntries(names.map((name) => [prefix + name, caseOf(prefix + name)]));
 const freeMethod = (path: string): Case<GrpcCaller> => free((caller) => caller.call(path));
 const deniedMethod = (path: string): Case<GrpcCaller> => denied((caller) => caller.call(path));
+const lookup: Case<GrpcCaller> = ownOnly((caller, target) => caller.call(`${LEDGER}Lookup`, { key: named(`${target}/paid`) }), /committed/);
+const streamedReads = all(...Object.values(READ_CASES), lookup, freeMethod(`${LEDGER}CommittedOffset`), deniedMethod(`${LEDGER}ReadState`));
 
 /** Keyed by the path of the method. */
 export const METHOD_CASES: Readonly<Record<string, Case<GrpcCaller>>> = {
@@ -205,7 +236,8 @@ export const METHOD_CASES: Readonly<Record<string, Case<GrpcCaller>>> = {
   [`${LEDGER}SubmitOne`]: submits('SubmitOne', (transaction) => ({ transaction })),
   [READ]: all(...Object.values(READ_CASES)),
   [SCAN]: all(...Object.values(SCAN_CASES)),
-  [`${LEDGER}Lookup`]: ownOnly((caller, target) => caller.call(`${LEDGER}Lookup`, { key: named(`${target}/paid`) }), /committed/),
+  [`${LEDGER}Lookup`]: lookup,
+  [`${LEDGER}Reads`]: (scene) => scene.client.overReads(() => streamedReads(scene)),
   [`${LEDGER}Resolve`]: all(
     ownOnly((caller, target) => caller.call(`${LEDGER}Resolve`, { key: named(`${target}/void`) }), /void/),
     ownOnly((caller, target) => caller.call(`${LEDGER}Resolve`, { key: named(`${target}/paid`) }), /committed/),
@@ -225,5 +257,5 @@ export const METHOD_CASES: Readonly<Record<string, Case<GrpcCaller>>> = {
   ...each('/grpc.reflection.', ['v1.ServerReflection/ServerReflectionInfo', 'v1alpha.ServerReflection/ServerReflectionInfo'], freeMethod),
   ...each(LEDGER, ['ReadState', 'ReadEntries', 'Activity', 'ListSnapshots', 'VerifySnapshots', 'FetchSnapshot'], deniedMethod),
   ...each(LEDGER, ['TakeSnapshot', 'TransferLeadership', 'ChangeMembers', 'FinalizeUpgrade', 'Replay'], deniedMethod),
-  ...each(PEER, ['Introduce', 'Control', 'Bulk', 'Ask'], deniedMethod),
+  ...each(PEER, ['Introduce', 'Ask'], deniedMethod),
 };
