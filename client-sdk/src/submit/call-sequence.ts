@@ -90,6 +90,6 @@ export class CallSequence implements OrderedCalls {
  */
 function cancelAfterSend(call: SubmitCall, failure: LedgerlineError): void {
   queueMicrotask(() => {
-    if (!call.isDone) call.cancel(call.error(failure.code, stoppedText(failure), failure, failure.hint));
+    if (!call.isDone) call.cancel(call.error(failure.code, stoppedText(failure), failure, failure));
   });
 }
