@@ -2,10 +2,11 @@
 // who follows the hint of the refusal.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { Ledgerline } from '@ledgerline/client';
 import { newToken } from '../../../cmd/gateway/token-file.ts';
-import { memoryLedger } from '../../../cmd/testkit/index.ts';
 import { startGateway } from '../../support/gateway.ts';
 import { needs } from '../../support/prerequisites.ts';
+import { MAIN, READY_MS, startCluster } from '../../support/processes.ts';
 import { LAST_RELEASE, releasedVersion } from '../../support/released.ts';
 
 interface Write {
@@ -70,8 +71,9 @@ test('following the hint of a refusal pays once, whether or not the last release
 }, async (t) => {
   const program = (await releasedVersion(LAST_RELEASE)).main;
   for (const hasPaid of [true, false]) {
-    const { url, ledger, close } = await memoryLedger({ partitions: 2 });
-    t.after(close);
+    // The nodes of this build refuse some of these forms too.
+    const { url } = await startCluster(t, { nodes: 1, partitions: 2, program: () => (hasPaid ? program : MAIN) });
+    await using ledger = await Ledgerline.connect(url, { deadlineMs: READY_MS, defaultDeadlineMs: READY_MS });
     const accounts = ledger.accounts();
     await accounts.open(['bank', 'shop'].map((id) => ({ id, asset: 'EUR/2', min: null })));
     for (const key of ['h1', 'h2']) await accounts.hold({ ...PAY, amount: 50n, key });

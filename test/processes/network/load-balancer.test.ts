@@ -40,7 +40,15 @@ test('one address serves every call and command, also across a failover', async 
   };
 
   await everyCall(1, 'n2');
-  for (const command of ['status --check', 'doctor', 'can-stop n1', 'members list', 'snapshot list', 'state get a', 'submit x'])
+  for (const command of [
+    'status --check',
+    'doctor',
+    'can-stop n1',
+    'members list',
+    'snapshot list --partition 1',
+    'state get a --partition 1',
+    'submit x --partition 1',
+  ])
     await until(`${command} succeeds`, async () => (await run(...command.split(' '))).code === 0);
 
   const page = new Page('deploy/README.md#load-balancers');
@@ -48,7 +56,7 @@ test('one address serves every call and command, also across a failover', async 
   assert.equal((await commandInProcess([...words, ...flags])).code, 0);
   page.end();
 
-  assert.equal((await run('snapshot', 'now')).code, 0);
+  assert.equal((await run('snapshot', 'now', '--partition', '1')).code, 0);
   const backup = await run('backup', 'save', join(directory, 'backup'));
   assert.equal(backup.code, 0, backup.err);
 
