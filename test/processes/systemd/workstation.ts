@@ -53,9 +53,18 @@ export function step(name: string, body: () => Promise<void>): void {
   test(name, async () => {
     assert.ok(!hasFailed, 'an earlier step failed');
     hasFailed = true;
-    await body();
+    await body().catch(async (error: unknown) => {
+      await printJournals();
+      throw error;
+    });
     hasFailed = false;
   });
+}
+
+/** The machines are deleted after the test, and with them the reason why a unit exited. */
+async function printJournals(): Promise<void> {
+  const journal = `sudo journalctl --no-pager --lines 80 --unit 'ledgerline*'`;
+  for (const host of HOSTS) console.log((await shell.run(`ssh ${host} "${journal}" || true`)).out);
 }
 
 function forward(port: number, target: NetConnectOpts): (link: 'cut' | 'up') => void {
