@@ -40,7 +40,7 @@ export async function refuseUndatedRows(
 /** The column that seems to have the value dates, unless the user has mapped one or turned them off. */
 export async function unmappedDateColumn(file: RowFile): Promise<string | undefined> {
   if (file.columns.has('date')) return undefined;
-  const used = [...file.columns.values(), ...file.tagColumns.values()].flatMap((field) => field?.name ?? []);
+  const used = [...file.columns.values(), ...file.tagColumns.values(), ...file.keyFields].flatMap((field) => field?.name ?? []);
   let searched = 0;
   for await (const items of file.records())
     for (const item of items) {

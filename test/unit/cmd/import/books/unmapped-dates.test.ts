@@ -10,7 +10,7 @@ const fileOf = (name: string, ...cells: string[]) =>
 test('a column of dates must be mapped or ignored before anything is written', async () => {
   const { refuses, imports, accounts } = stubBooks();
   const content = fileOf('date', '2020-10-05');
-  for (const flags of ['', ' --skip-bad', ' --dry-run', ' --key-field id --key-field date'])
+  for (const flags of ['', ' --skip-bad', ' --dry-run'])
     await refuses(`--transfers${flags}`, content, /'date' has dates.*--column date=date.*--column date= /s, EXIT.usage);
   await refuses('--transfers', fileOf('Booking Date', '', '01/02/20'), /--column 'date=Booking Date'/, EXIT.usage);
   await refuses('--transfers', '{"id":"a","from":"bank","to":"shop","units":1,"createdAt":1601856000}\n', /date=createdAt/, EXIT.usage);
@@ -22,6 +22,7 @@ test('a column that is ignored, is used, or has no value dates is accepted', asy
   const cases = [
     [' --column date=', fileOf('date', '2020-10-05')],
     [' --tag day=date', fileOf('date', '2020-10-05')],
+    [' --key-field id --key-field date', fileOf('date', '2020-10-05')],
     ['', fileOf('date', '', 'soon')],
     ['', fileOf('due_date', '2020-10-05')],
     ['', fileOf('mandate', '20201005')],
