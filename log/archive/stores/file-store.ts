@@ -278,7 +278,7 @@ export class FileStore implements ObjectStore {
     const isReplaced = seen.dev !== root.dev || seen.ino !== root.ino;
     if (isReplaced && withoutSystemFiles(await this.#call(action, () => readdir(this.#root))).length === 0)
       throw new StoreError(`cannot ${action}: the directory ${this.#root} was replaced by an empty one`, { next });
-    this.#rootSeen = root;
+    if (root.isDirectory()) this.#rootSeen = root;
   }
 
   /** Not recursive, so that it never recreates the root. */

@@ -1,6 +1,6 @@
 // Which archive locations keep a new cluster from bootstrapping.
 import assert from 'node:assert/strict';
-import { mkdir, rm, writeFile } from 'node:fs/promises';
+import { mkdir, rename, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
@@ -43,7 +43,8 @@ test('an unusable location blocks until it works, and is checked again after tha
   t.mock.timers.enable({ apis: ['setTimeout'] });
   const { path, nextBlocker } = await guardWith(t, ['archive']);
   assert.match((await nextBlocker()) ?? '', /until it can read.*ledgerline restore file:.*ENOTDIR/);
-  await rm(path);
+  // The file keeps its inode, which the directory could otherwise reuse.
+  await rename(path, `${path}.old`);
   await mkdir(path);
   t.mock.timers.tick(2_000);
   assert.equal(await nextBlocker(), undefined);
