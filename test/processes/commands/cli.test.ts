@@ -392,7 +392,7 @@ test('a key shared by two different lines is reported with both lines, and nothi
   assert.match(result.err, /lines 2 and 3 have the same key 'twice'/);
   assert.equal(((await commands.json('lookup', 'before-twice', '--partition', '1')) as { state: string }).state, 'not-yet');
   const skipped = await commands.run('import', path, '--skip-bad', '-o', 'json');
-  assert.match(skipped.err, /line 3: KEY_REUSED.*another transaction has this key/);
+  assert.match(skipped.err, /line 3: KEY_REUSED.*this id is already committed: compare with `ledgerline get /);
 });
 
 test('bad input is refused with a code, a next step and an exit status, and writes nothing', async () => {
