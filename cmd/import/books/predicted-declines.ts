@@ -1,14 +1,15 @@
 // Finds the rows that the cluster would decline whatever the balances are. They are not sent, because a decline would
 // use up their ids, unless the cause is an account's status. A status can change, so without a recorded decline, a
 // rerun would pay a row again that has been retried under a new id.
+
 import type { AccountDeclineReason } from '@ledgerline/client';
 import type { BadLine } from '../formats/import-records.ts';
 import type { ImportClient } from '../records/import-client.ts';
+import { LOOKUPS_IN_FLIGHT_MAX } from '../records/lookup-pages.ts';
 import { ClosedPeriod } from './closed-period.ts';
 import type { RowFile } from './row-file.ts';
 import type { FileTransfer } from './transfer-rows.ts';
 
-const LOOKUPS_IN_FLIGHT_MAX = 64;
 const STATUS_REASONS: readonly AccountDeclineReason[] = ['ACCOUNT_FROZEN', 'ACCOUNT_CLOSED'];
 
 export interface PredictedDecline {

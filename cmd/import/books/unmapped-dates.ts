@@ -1,15 +1,16 @@
 // Refuses new transfers whose file has dates that no flag reads. They would be booked today, and no rerun could
 // correct that. Reading the column by default would change the requests of files that were imported without it.
+
 import { usageError } from '../../shared/exit.ts';
 import { shellLine } from '../../shared/shell.ts';
 import { DATE_ORDERS, parseDate } from '../../shared/written-dates.ts';
 import { positionsOf } from '../formats/field-path.ts';
 import type { ImportClient } from '../records/import-client.ts';
+import { lookupPages } from '../records/lookup-pages.ts';
 import { isUnused } from './predicted-declines.ts';
 import type { RowFile } from './row-file.ts';
 import type { FileTransfer } from './transfer-rows.ts';
 
-const LOOKUPS_IN_FLIGHT_MAX = 64;
 /** A column without a date in this many rows does not hold dates. */
 const SEARCHED_ROWS_MAX = 1_000;
 /** In lower case, with only letters. A due date or a date of birth is not a value date. */
@@ -26,8 +27,7 @@ export async function refuseUndatedRows(
   { file, client }: { readonly file: RowFile; readonly client: ImportClient },
 ): Promise<void> {
   for await (const items of rows)
-    for (let at = 0; at < items.length; at += LOOKUPS_IN_FLIGHT_MAX) {
-      const page = items.slice(at, at + LOOKUPS_IN_FLIGHT_MAX);
+    for (const page of lookupPages(items)) {
       const row = page[(await Promise.all(page.map(({ key }) => isUnused(key, file, client)))).indexOf(true)];
       if (row === undefined) continue;
       throw usageError(

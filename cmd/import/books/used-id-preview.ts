@@ -1,14 +1,15 @@
 // Finds out for a dry run what the rows with used ids would get. Such a row cannot commit again, so the leader compares
 // it, as it does in the real run.
+
 import { defined } from '../../../consensus/vocabulary/assert.ts';
 import type { ImportClient } from '../records/import-client.ts';
+import { lookupPages } from '../records/lookup-pages.ts';
 import { EXPIRED } from './grant-probe.ts';
 import { isUnused, type PredictedDeclines } from './predicted-declines.ts';
 import type { RowFile } from './row-file.ts';
 import { type FileTransfer, type RequestOptions, requestOf } from './transfer-rows.ts';
 import { rowFailure, TAKEN_ID_CODES } from './transfer-sending.ts';
 
-const LOOKUPS_IN_FLIGHT_MAX = 64;
 /** Further rows are only counted. */
 const REPORTED_MAX = 20;
 
@@ -28,8 +29,7 @@ export async function previewUsedIds(
   for await (const items of transfers) {
     // A refund has several possible requests.
     const rows = items.filter((row) => row.legs.length > 0 && !row.originalIds?.length && !predicted.isMismatched(row));
-    for (let at = 0; at < rows.length; at += LOOKUPS_IN_FLIGHT_MAX) {
-      const page = rows.slice(at, at + LOOKUPS_IN_FLIGHT_MAX);
+    for (const page of lookupPages(rows)) {
       const unused = await Promise.all(page.map(({ key }) => isUnused(key, file, client)));
       const used = page.filter((_, position) => !unused[position]);
       if (used.length === 0) continue;

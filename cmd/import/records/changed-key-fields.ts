@@ -1,5 +1,6 @@
 // Refuses a file whose rows were imported with other `--key-field` flags, or with the same in another order. Their keys
 // differ, so they would commit again.
+
 import { KEY_BYTES_MAX } from '../../../consensus/vocabulary/limits.ts';
 import { ignoring } from '../../shared/assets.ts';
 import { CommandError, EXIT } from '../../shared/exit.ts';
@@ -10,10 +11,10 @@ import { keyOf, keyParts } from './import-key.ts';
 import type { ImportPlan } from './import-plan.ts';
 import type { RowCounts } from './import-survey.ts';
 import { type KeyChoice, type KeyChoices, otherKeyChoices } from './key-choices.ts';
+import { lookupPages } from './lookup-pages.ts';
 
 /** Bounds the delay of an import to seconds. Of a file that needs more, evenly spaced rows are checked. */
 const LOOKUPS_MAX: Readonly<Record<keyof KeyChoices, number>> = { orders: 6_000, near: 2_000, far: 2_000 };
-const LOOKUPS_IN_FLIGHT_MAX = 64;
 /** Such as the numbers of a batch and of its line, which a row of another file may have too. */
 const COUNTER = /^\d{1,3}$/;
 
@@ -168,7 +169,6 @@ function rowOf(record: ImportRecord, fields: KeyChoice, { counts }: KeyedFile): 
 
 async function collect<In, Out>(items: readonly In[], read: (item: In) => Promise<Out[]>): Promise<Out[]> {
   const results: Out[] = [];
-  for (let at = 0; at < items.length; at += LOOKUPS_IN_FLIGHT_MAX)
-    results.push(...(await Promise.all(items.slice(at, at + LOOKUPS_IN_FLIGHT_MAX).map(read))).flat());
+  for (const page of lookupPages(items)) results.push(...(await Promise.all(page.map(read))).flat());
   return results;
 }

@@ -1,13 +1,13 @@
 // Finds the records that version 0.1 committed under a different idempotency key than the current one, so that
 // re-importing such a file commits no duplicates.
+
 import type { Ledgerline } from '@ledgerline/client';
 import { KEY_BYTES_MAX } from '../../../consensus/vocabulary/limits.ts';
 import type { ImportLine, ImportRecord } from '../formats/import-records.ts';
 import { keyOf, keyParts, untrimmedKeyParts } from './import-key.ts';
 import type { ImportPlan } from './import-plan.ts';
 import type { RowCounts } from './import-survey.ts';
-
-const LOOKUPS_IN_FLIGHT_MAX = 64;
+import { LOOKUPS_IN_FLIGHT_MAX } from './lookup-pages.ts';
 
 export interface EarlierKeyOptions {
   readonly ledger: Pick<Ledgerline, 'lookup'>;

@@ -1,6 +1,7 @@
 // Omits the records that were imported while their file was read as Windows-1252, as releases up to 0.8.0 guessed it.
 // Their true encoding, or a conversion to UTF-8, gives them other keys, under which they would commit again. So
 // does `--encoding` for a file in UTF-8, if a script passes it for all of its files.
+
 import iconv from 'iconv-lite';
 import { KEY_BYTES_MAX } from '../../../consensus/vocabulary/limits.ts';
 import { ignoring } from '../../shared/assets.ts';
@@ -10,8 +11,8 @@ import type { ImportClient } from './import-client.ts';
 import { keyOf, trimmed, untrimmedKeyParts } from './import-key.ts';
 import type { ImportPlan } from './import-plan.ts';
 import type { RowCounts } from './import-survey.ts';
+import { lookupPages } from './lookup-pages.ts';
 
-const LOOKUPS_IN_FLIGHT_MAX = 64;
 /** Further records are omitted without a note. */
 const REPORTED_MAX = 20;
 /** The encodings whose words could pass for Windows-1252. A file in Unicode may be in one, or converted from one. */
@@ -58,8 +59,7 @@ export class MisreadRecords {
         continue;
       }
       const kept: ImportLine[] = [];
-      for (let at = 0; at < items.length; at += LOOKUPS_IN_FLIGHT_MAX) {
-        const page = items.slice(at, at + LOOKUPS_IN_FLIGHT_MAX);
+      for (const page of lookupPages(items)) {
         const checked = await Promise.all(page.map((item) => (item.kind === 'record' ? this.#checked(item) : item)));
         kept.push(...checked.filter((item) => item !== undefined));
       }
