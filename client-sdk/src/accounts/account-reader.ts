@@ -79,6 +79,7 @@ import {
 } from './account-read-input.ts';
 import { accountOf, assetsOf, grantOf, lineOf, type PageSource, transactionOf } from './account-results.ts';
 import { boundToLine, checkRestored, checkRolledBack, type LineMark, markOfLine } from './line-history.ts';
+import { PageReader } from './page-reader.ts';
 
 const UINT32_MAX = 2 ** 32 - 1;
 /** Begins the substitute for a hold id that is hidden from a scoped caller. UTF-8 never contains this byte. */
@@ -332,59 +333,73 @@ export class AccountReader {
     call: AccountReadOptions,
   ): AsyncGenerator<AccountStatementLine, void> {
     if (mark !== undefined) await checkRestored(this.#context, mark, first.account, call);
-    let query = first;
-    let node: NodeConnection | undefined;
     const cursorAt = first.kind === 'statement' ? cursorOf : datedCursorOf;
-    for (let left = first.limit ?? Number.POSITIVE_INFINITY; left > 0; ) {
-      const limit = left > UINT32_MAX ? undefined : left;
-      const page: Answered<'statement'> = await queryAccounts(this.#context, { query: { ...query, limit }, kind: 'statement', node }, call);
-      if (query === first && mark !== undefined && page.node !== undefined) await checkRolledBack(this.#context, mark, page.node, call);
-      const { lines, more, untilOffset } = page.answer;
-      const source = this.#pageSource();
-      for (const line of lines) {
-        checkNotAborted(call);
-        yield lineOf(line, boundToLine(cursorAt(this.#partition, line), line, this.#context.cluster.id), source);
+    const pages = new PageReader(this.#context, 'statement', call);
+    let left = first.limit ?? Number.POSITIVE_INFINITY;
+    let query = withLimit(first, left);
+    try {
+      for (let unchecked = mark; left > 0; unchecked = undefined) {
+        const { answer, node } = await pages.read(query);
+        if (unchecked !== undefined && node !== undefined) await checkRolledBack(this.#context, unchecked, node, call);
+        const { lines, more, untilOffset } = answer;
+        const last = lines.at(-1);
+        left = more ? left - lines.length : 0;
+        if (left > 0) {
+          if (last === undefined) throw unexpectedAnswer();
+          query = withLimit(statementAfter(query, last, untilOffset), left);
+          await pages.readAhead(query);
+        }
+        const source = this.#pageSource();
+        for (const line of lines) {
+          checkNotAborted(call);
+          yield lineOf(line, boundToLine(cursorAt(this.#partition, line), line, this.#context.cluster.id), source);
+        }
       }
-      if (!more) return;
-      const last = lines.at(-1);
-      if (last === undefined) throw unexpectedAnswer();
-      query = statementAfter(query, last, untilOffset);
-      left -= lines.length;
-      node = page.node;
+    } finally {
+      pages.close();
     }
   }
 
   async *#transactions({ query: first, mark, onEnd }: Search, call: AccountReadOptions): AsyncGenerator<AccountTransaction, void> {
     if (mark !== undefined) await checkCursorHistory(this.#context, mark, call);
+    const pages = new PageReader(this.#context, 'transactions', call);
     let query = first;
-    let node: NodeConnection | undefined;
     let isBeyondTimes = false;
-    for (let left = first.limit ?? Number.POSITIVE_INFINITY; left > 0; ) {
-      query = { ...query, limit: left > UINT32_MAX ? undefined : left };
-      const page: Answered<'transactions'> = await queryAccounts(this.#context, { query, kind: 'transactions', node }, call);
-      const { transactions, rest, end } = page.answer;
-      const source = this.#pageSource();
-      for (const logged of transactions) {
-        checkNotAborted(call);
-        isBeyondTimes = !isWithinTimes(logged.timestamp, first);
-        if (isBeyondTimes) continue;
-        const transaction = transactionOf(logged, source);
-        // Like a decline, a refused `transact` must not be mistaken for the payment.
-        if (transaction.status !== 'committed' && !query.declined) continue;
-        left--;
-        yield transaction;
+    try {
+      for (let left = first.limit ?? Number.POSITIVE_INFINITY; left > 0; ) {
+        const { transactions, rest, end } = (await pages.read(withLimit(query, left))).answer;
+        if (rest !== undefined) {
+          query = { ...query, since: { kind: 'offset', offset: rest.since }, until: { kind: 'offset', offset: rest.until } };
+          // With a limit, the size of the next page depends on what this one yields.
+          if (first.limit === undefined) await pages.readAhead(query);
+        }
+        const source = this.#pageSource();
+        for (const logged of transactions) {
+          checkNotAborted(call);
+          isBeyondTimes = !isWithinTimes(logged.timestamp, first);
+          if (isBeyondTimes) continue;
+          const transaction = transactionOf(logged, source);
+          // Like a decline, a refused `transact` must not be mistaken for the payment.
+          if (transaction.status !== 'committed' && !query.declined) continue;
+          left--;
+          yield transaction;
+        }
+        const cursor = end && source.cursors.cursorAt(end.offset, end.entry);
+        if (cursor !== undefined && !isBeyondTimes) onEnd?.(cursor);
+        if (rest === undefined) return;
       }
-      const cursor = end && source.cursors.cursorAt(end.offset, end.entry);
-      if (cursor !== undefined && !isBeyondTimes) onEnd?.(cursor);
-      if (rest === undefined) return;
-      query = { ...query, since: { kind: 'offset', offset: rest.since }, until: { kind: 'offset', offset: rest.until } };
-      node = page.node;
+    } finally {
+      pages.close();
     }
   }
 
   #pageSource(): PageSource {
     return { partition: this.#partition, cursors: new CursorFormatter(this.#context.cluster.hello().cluster ?? '', this.#partition) };
   }
+}
+
+function withLimit<Query>(query: Query, left: number): Query {
+  return { ...query, limit: left > UINT32_MAX ? undefined : left };
 }
 
 /** A node widens a time that precedes its log. Its `rest` can then select too much on a node that retains more. */
