@@ -21,7 +21,7 @@ export function authorizeProxiedCalls(log: LogRpc): ServerInterceptor {
     const name = path.slice(path.lastIndexOf('/') + 1);
     const refusalOf = (metadata: Metadata): Denied | undefined => {
       if (readReconcile(metadata)) {
-        const denied = roleRefusal('the option `reconcile`', ADMIN, { certified });
+        const denied = roleRefusal('reconciling or resuming', ADMIN, { certified });
         if (denied !== undefined) return denied;
         context = { certified, reconcile: true };
       }

@@ -1,11 +1,10 @@
 // `ledgerline resume`: its flags and its output.
+import { LedgerlineError } from '@ledgerline/client';
 import { RESUME_AGAIN, resumeCluster } from '../../restore/resume.ts';
-import { CommandError, describeError, EXIT, type ExitCode } from '../../shared/exit.ts';
+import { CommandError, EXIT, type ExitCode } from '../../shared/exit.ts';
 import { type Context, withClient } from '../common/context.ts';
 import { connectionFlags } from '../common/printed-commands.ts';
 import type { ResumeArguments } from './client-commands.ts';
-
-const OPTION = 'the option `reconcile`';
 
 export async function runResume(args: ResumeArguments, context: Context): Promise<ExitCode> {
   return withClient(context, { ...args, reconcile: true }, async ({ ledger, render, settings, signal, writes }) => {
@@ -18,13 +17,12 @@ export async function runResume(args: ResumeArguments, context: Context): Promis
     const text = resumed.length === 0 ? 'the cluster is not paused' : 'resumed: all partitions accept writes, and overdue holds expire';
     render.document({ resumed, ...(force && { overridden }) }, () => text);
     return EXIT.ok;
-  }).catch(blameCommand);
+  }).catch(requireAdmin);
 }
 
-/** A node refuses the connect option `reconcile`, which the user has not given. */
-function blameCommand(error: unknown): never {
-  const { code, message, exit } = describeError(error);
-  if (code !== 'FORBIDDEN' || !message.includes(OPTION) || exit !== EXIT.failed) throw error;
+/** The SDK's hint lists every role, but only an admin can resume. */
+function requireAdmin(error: unknown): never {
+  if (!LedgerlineError.is(error) || (error.denial !== 'role' && error.denial !== 'scope')) throw error;
   const hint = 'give the command the certificate of an admin, with --tls-certificate and --tls-key';
-  throw new CommandError(message.replace(OPTION, '`ledgerline resume`'), { code, hint, cause: error });
+  throw new CommandError(error.message, { code: error.code, hint, cause: error });
 }

@@ -118,14 +118,15 @@ test('every command that connects uses the certificates of its flags', { timeout
   }
 });
 
-test('resume with the certificate of a writer names the command that needs an admin', async () => {
+test('resume with the certificate of a writer asks for that of an admin', async () => {
   const variables = variablesFor(cluster);
   const certs = dirname(String(variables.LEDGERLINE_TLS_CA));
   await commandInProcess(['certs', 'issue', 'shop', '--role', 'writer', '--dir', certs]);
   const env = { ...variables, LEDGERLINE_TLS_CERTIFICATE: join(certs, 'shop.crt'), LEDGERLINE_TLS_KEY: join(certs, 'shop.key') };
   const { code, err } = await commandInProcess(['resume'], { env });
   assert.equal(code, 1, err);
-  assert.match(err, /FORBIDDEN: .*`ledgerline resume` needs a certificate with O=ledgerline-admin; .*'shop' has O=ledgerline-writer/);
+  assert.match(err, /FORBIDDEN: .*resuming needs a certificate with O=ledgerline-admin; .*'shop' has O=ledgerline-writer/);
+  assert.match(err, /the certificate of an admin/);
   assert.doesNotMatch(err, /reconcile|ledgerline-reader/);
 });
 
