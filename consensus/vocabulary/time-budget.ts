@@ -4,8 +4,8 @@
 export interface TimeBudgetLimits {
   /** Unused time is saved for this long. */
   readonly creditMs: number;
-  /** The maximum delay. */
-  readonly delayMsMax: number;
+  /** Charges are forgiven beyond the time that this long earns. */
+  readonly debtMsMax: number;
 }
 
 export class TimeBudget {
@@ -18,8 +18,8 @@ export class TimeBudget {
   }
 
   charge(costMs: number, { now, share }: { readonly now: number; readonly share: number }): void {
-    const { creditMs, delayMsMax } = this.#limits;
-    this.#earnedAt = Math.min(Math.max(this.#earnedAt, now - creditMs) + costMs / share, now + delayMsMax);
+    const { creditMs, debtMsMax } = this.#limits;
+    this.#earnedAt = Math.min(Math.max(this.#earnedAt, now - creditMs) + costMs / share, now + debtMsMax);
   }
 
   delayMs(now: number): number {

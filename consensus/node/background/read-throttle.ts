@@ -19,6 +19,8 @@ export const READ_CREDIT_MS = 200;
 export const READ_DELAY_MS_MAX = 200;
 /** The same while payments queue for the disk, where each page displaces payments. It is half of a first attempt. */
 export const QUEUED_READ_DELAY_MS_MAX = 1_000;
+/** A long read stays charged after one delay has passed, so it also delays the next reads, up to the longest delay. */
+const READ_DEBT_MS_MAX = QUEUED_READ_DELAY_MS_MAX;
 /** A node counts as idle this long after its last entry. Under load, two writes can be tens of milliseconds apart. */
 export const WRITES_IDLE_MS = 50;
 
@@ -26,7 +28,7 @@ export class ReadThrottle {
   readonly #timers: Pick<Timers, 'monotonic'>;
   readonly #load: NodeLoad;
   readonly #countEntries: () => number;
-  readonly #budget = new TimeBudget({ creditMs: READ_CREDIT_MS, delayMsMax: QUEUED_READ_DELAY_MS_MAX });
+  readonly #budget = new TimeBudget({ creditMs: READ_CREDIT_MS, debtMsMax: READ_DEBT_MS_MAX });
   #share = READ_SHARE_MIN;
   #delayMsMax = READ_DELAY_MS_MAX;
   #entryCount = 0;

@@ -19,7 +19,7 @@ export type Work = Partial<Record<keyof typeof COSTS_MS, number>>;
 export class PackPacer {
   readonly #timers: Pick<Timers, 'monotonic'>;
   readonly #appliedOffsets: (() => number)[] = [];
-  readonly #budget = new TimeBudget({ creditMs: CREDIT_MS, delayMsMax: Number.POSITIVE_INFINITY });
+  readonly #budget = new TimeBudget({ creditMs: CREDIT_MS, debtMsMax: Number.POSITIVE_INFINITY });
   #sample = { at: Number.NEGATIVE_INFINITY, transactions: 0, isBusy: false };
 
   constructor(timers: Pick<Timers, 'monotonic'>) {
