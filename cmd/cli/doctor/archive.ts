@@ -12,6 +12,7 @@ import type { ArchiveRecord, ArchiveSource } from '../../../log/identity/archive
 import { clusterIdOf } from '../../../log/identity/genesis-file.ts';
 import { readOnlyDisk } from '../../../log/inspect/read-only-disk.ts';
 import { type ArchiveConcern, archiveConcerns, archiveProgressOf } from '../../shared/status/archive-status.ts';
+import { abbreviated } from '../../shared/terminal-text.ts';
 import { timeAmount } from '../../shared/units.ts';
 import { type Finding, fail, ok, orOk, warn } from './finding.ts';
 import type { Cluster, Machine } from './subjects.ts';
@@ -92,12 +93,13 @@ async function ownFinding(
     if (pid === undefined) return ok(`${url} is reachable, and holds no archive yet`);
     return warn(`${url} holds no archive, although the node is running`, 'restart it if the setting is new, or see ledgerline status');
   }
-  const owner = `cluster ${archive.identity.cluster.slice(0, CLUSTER_DIGITS)}`;
+  const owner = `cluster ${abbreviated(archive.identity.cluster, CLUSTER_DIGITS)}`;
   if (archive.identity.cluster === cluster) return ok(`${url} is the archive of this cluster${encryptionText(archive)}`);
   const remedy =
     `to continue that ledger after the loss of its nodes, run \`ledgerline restore ${url} --config FILE --replace\`. ` +
     'A restored or new cluster needs an empty location of its own in archive.url';
-  if (cluster !== undefined) return fail(`${url} is the archive of ${owner}, not of cluster ${cluster.slice(0, CLUSTER_DIGITS)}`, remedy);
+  if (cluster !== undefined)
+    return fail(`${url} is the archive of ${owner}, not of cluster ${abbreviated(cluster, CLUSTER_DIGITS)}`, remedy);
   if (config.cluster.kind === 'join') return ok(`${url} is the archive of ${owner}${encryptionText(archive)}`);
   return warn(`${url} is the archive of ${owner}, and this node belongs to no cluster yet`, remedy);
 }
