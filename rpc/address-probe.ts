@@ -12,14 +12,12 @@ const PREAMBLE = 'LLPROBE1';
 const MESSAGE_BYTES = 2 * 1024;
 /** How long an IP address that works is reused. A DNS lookup occupies a thread of the pool. */
 const RESOLVED_MS = 30_000;
-const VERSIONS_WITHOUT_PROBES = /^0\.[0-6]\./;
 
 export interface TcpAddressProberOptions {
   readonly id: NodeId;
   /** The limit of this node's client port. */
   readonly portLimit: Pick<PortLimit, 'isFull'>;
-  /** `undefined` if the peer is not connected, or reports no version. */
-  readonly versionOf: (node: NodeId) => string | undefined;
+  readonly isConnected: (node: NodeId) => boolean;
 }
 
 export class TcpAddressProber implements AddressProber {
@@ -35,8 +33,7 @@ export class TcpAddressProber implements AddressProber {
   }
 
   canProbe(node: NodeId): boolean {
-    const version = this.#options.versionOf(node);
-    return version !== undefined && !VERSIONS_WITHOUT_PROBES.test(version);
+    return this.#options.isConnected(node);
   }
 
   probe({ id, clientAddress }: ProbeTarget, timeoutMs: number): Promise<ProbeResult> {

@@ -136,7 +136,7 @@ export type RpcEvent =
     }
   /** This node refused a peer. `node` is the id that the peer claims, which is unverified. */
   | { readonly kind: 'peer-refused'; readonly node: string; readonly remote: string; readonly refusal: PeerRefusal }
-  /** This node accepted a peer's stream. Nodes before 0.1.0 do not report their version. */
+  /** This node accepted a peer's stream. */
   | {
       readonly kind: 'peer-accepted';
       readonly node: NodeId;

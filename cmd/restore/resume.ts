@@ -11,8 +11,6 @@ import { type Reader, ReconciliationRecord } from './reconciliation-record.ts';
 export const RESUME_AGAIN = 'some partitions may still be paused: check `ledgerline status`, and run `ledgerline resume` again';
 
 const POLL_MS = 250;
-/** A cluster of this release resumes whatever its archive, as its operators' scripts expect. */
-const UNGUARDED_VERSION = /^0\.7\./;
 
 /** `ledger` must be connected with `reconcile: true`. */
 type Client = Reader & { readonly note: (text: string) => void };
@@ -32,7 +30,6 @@ interface Objection {
   readonly remedy: string;
   /** It may end without an operator. */
   readonly isTransient?: boolean;
-  readonly isWarning?: boolean;
 }
 
 /** Has the code `NOT_THERE_YET` if the objections can end without an operator, and otherwise `NOT_READY`. */
@@ -63,10 +60,8 @@ export async function resumeCluster(
   if (paused.length === 0) return { resumed: [], overridden: [] };
   const records = paused.map((partition) => new ReconciliationRecord(partition, client));
   const objections = await objectionsOf(records, client, options);
-  for (const { text } of objections.filter(({ isWarning }) => isWarning)) note(`WARNING: ${text}`);
-  const blocking = objections.filter(({ isWarning }) => !isWarning);
-  if (blocking.length > 0 && !options.force) throw new ResumeRefusal(blocking, options);
-  for (const { text } of blocking) note(`WARNING: --force overrides: ${text}`);
+  if (objections.length > 0 && !options.force) throw new ResumeRefusal(objections, options);
+  for (const { text } of objections) note(`WARNING: --force overrides: ${text}`);
   for (const partition of paused) {
     await ledger.resolve(resumeKeyOf(ledger.cluster), { partition, signal }).catch((cause: unknown) => {
       if (!LedgerlineError.is(cause)) throw cause;
@@ -74,7 +69,7 @@ export async function resumeCluster(
       throw new CommandError(message, { exit: EXIT.outcomeUnknown, code: cause.code, hint: RESUME_AGAIN, cause });
     });
   }
-  return { resumed: paused, overridden: blocking.map(({ text }) => text) };
+  return { resumed: paused, overridden: objections.map(({ text }) => text) };
 }
 
 /** The error with which `resumeCluster` would refuse an unreconciled cluster, if any. It writes nothing. */
@@ -141,21 +136,18 @@ async function recordObjections(
 function archiveObjections({ partitions }: ClusterStatus): Objection[] {
   const nodes = partitions.flatMap((partition) => partition.nodes);
   if (nodes.every(({ storage }) => storage === undefined)) throw new LedgerlineError('UNREACHABLE', 'no node responds');
-  const reports = nodes.flatMap(({ storage, version = '' }) =>
-    storage?.archive === undefined || isOfSource(storage.archive) ? [] : [{ ...storage.archive, version }],
-  );
+  const reports = nodes.flatMap(({ storage }) => (storage?.archive === undefined || isOfSource(storage.archive) ? [] : [storage.archive]));
   return [...new Set(reports.map(({ url }) => url))].flatMap((url): Objection[] => {
     const group = reports.filter((report) => report.url === url);
     const foreign = group.find(({ offset, failure }) => offset === undefined && failure?.code === 'OTHER_HISTORY');
     if (foreign === undefined && group.some(({ offset }) => offset !== undefined)) return [];
-    const isWarning = group.every(({ version }) => UNGUARDED_VERSION.test(version));
     const failure = (foreign ?? group.find((report) => report.failure !== undefined))?.failure;
     const cause = failure === undefined ? '' : ` (${failure.message})`;
     if (foreign !== undefined) {
       const remedy = 'if another restore uses that archive, stop this cluster. Otherwise set archive.url to an empty location';
-      return [{ guard: 'archive', text: `the archive ${url} does not belong to this cluster${cause}`, remedy, isWarning }];
+      return [{ guard: 'archive', text: `the archive ${url} does not belong to this cluster${cause}`, remedy }];
     }
     const text = `the nodes have not established that the archive ${url} belongs to this cluster${cause}`;
-    return [{ guard: 'archive', text, remedy: 'check the store, and try again', isWarning, isTransient: !isWarning }];
+    return [{ guard: 'archive', text, remedy: 'check the store, and try again', isTransient: true }];
   });
 }

@@ -429,7 +429,7 @@ async function listen(
   opened.push(() => peer.close());
   const address = config.listen.client;
   const portLimit = limitOf('client');
-  const prober = new TcpAddressProber({ id: config.node.id, portLimit, versionOf: (node) => peer.versionOf(node) });
+  const prober = new TcpAddressProber({ id: config.node.id, portLimit, isConnected: (node) => peer.isConnected(node) });
   const client = await ClientServer.listen({
     ...common,
     credentials: tls.clientPort,

@@ -8,7 +8,7 @@ export type ProbeResult = 'reached' | 'missed' | 'inconclusive';
 export type ProbeTarget = Pick<Member, 'id' | 'clientAddress'>;
 
 export interface AddressProber {
-  /** Whether the peer is known to run a release that answers probes. */
+  /** Whether the peer is connected, so that a failed probe shows a fault of its client address. */
   canProbe(node: NodeId): boolean;
   /** Resolves within `timeoutMs`, and never rejects. */
   probe(target: ProbeTarget, timeoutMs: number): Promise<ProbeResult>;

@@ -135,15 +135,14 @@ export class PeerServer {
     }
   }
 
-  /** The version of each peer with an open stream. Nodes before 0.1.0 do not report one. */
+  /** The version of each peer with an open stream. */
   versions(): (string | undefined)[] {
     const hellos = [...this.#streams.values()].flatMap(({ hello }) => hello ?? []);
     return [...new Map(hellos.map(({ node, version }) => [node, version])).values()];
   }
 
-  versionOf(node: NodeId): string | undefined {
-    for (const { hello } of this.#streams.values()) if (hello?.node === node) return hello.version;
-    return undefined;
+  isConnected(node: NodeId): boolean {
+    return [...this.#streams.values()].some(({ hello }) => hello?.node === node);
   }
 
   /** Ends all streams and stops listening. */

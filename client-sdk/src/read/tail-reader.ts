@@ -69,7 +69,7 @@ export class TailReader implements TailStreamEvents, Abortable {
   readonly #closing = new AbortController();
   readonly #choice: NodeChoice;
   readonly #progress: TailProgress;
-  /** Nodes whose streams cannot verify `#mark`, because they have compacted it or run a version before 0.1.0. */
+  /** Nodes whose streams cannot verify `#mark`, because they have compacted it. */
   readonly #cannotVerifyMark = new WeakSet<NodeConnection>();
   #bufferBytes = 0;
   /** The next offset to be received. */

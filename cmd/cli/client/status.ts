@@ -20,8 +20,6 @@ import type { StatusArguments } from './client-commands.ts';
 
 /** The number of hex digits of a digest to display. */
 const DIGEST_DIGITS = 16;
-/** Nodes before 0.1.0 do not report a version. */
-const UNREPORTED_VERSION = 'before 0.1.0';
 
 /** Exits with 1 if `check` is set and something needs attention, or if a node exceeds a given maximum. */
 export async function runStatus(args: StatusArguments, context: Context): Promise<ExitCode> {
@@ -176,13 +174,10 @@ function keyCopiesText(partition: ClusterStatus['partitions'][number]): string[]
 /** The common version of the reachable nodes, or each node's version if they differ. */
 function versionText({ partitions }: ClusterStatus): string {
   const nodes = partitions[0]?.nodes.filter(({ role }) => role !== 'unreachable') ?? [];
-  const versions = nodes.map(({ version }) => version ?? UNREPORTED_VERSION);
-  if (new Set(versions).size <= 1)
-    return versions
-      .slice(0, 1)
-      .map((version) => `   version ${version}`)
-      .join('');
-  return `   versions: ${nodes.map(({ id }, at) => `${id} ${versions[at]}`).join(', ')}`;
+  const [first] = nodes;
+  if (first === undefined) return '';
+  if (nodes.every(({ version }) => version === first.version)) return `   version ${first.version}`;
+  return `   versions: ${nodes.map(({ id, version }) => `${id} ${version}`).join(', ')}`;
 }
 
 /**

@@ -45,16 +45,13 @@ export function machineVersionFindings(nodeVersion: string, nowMs = Date.now()):
   return [isOld ? warn(`${message}, which is end-of-life`, 'install Node.js 26') : ok(message)];
 }
 
-/** Nodes before 0.1.0 do not report a version. */
-const UNREPORTED_VERSION = 'a version before 0.1.0';
-
 export function clusterVersionFindings({ status }: Pick<Cluster, 'status'>): readonly Finding[] {
   const nodes = status.partitions[0]?.nodes.filter(({ storage }) => storage !== undefined) ?? [];
-  const versions = new Set(nodes.map(({ version = UNREPORTED_VERSION }) => version));
+  const versions = new Set(nodes.map(({ version }) => version));
   const pending = status.isUpgradePending
     ? `; ${pendingFeatures(status)} need \`ledgerline upgrade finalize\`, which rules out a rollback`
     : '';
   if (versions.size <= 1) return [ok(`all reachable nodes run ${[...versions].join()}${pending}`)];
-  const each = nodes.map(({ id, version = UNREPORTED_VERSION }) => `${id} runs ${version}`).join(', ');
+  const each = nodes.map(({ id, version }) => `${id} runs ${version}`).join(', ');
   return [warn(each, 'update the others, too: docs/operating/upgrade.md')];
 }

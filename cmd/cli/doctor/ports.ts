@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { endpointOf } from '../../../consensus/vocabulary/node-id.ts';
 import { type ListenFailure, listenErrorOf } from '../../../rpc/server-options.ts';
-import { isNonLoopback, plaintextRefusal, unprotectedPorts } from '../../server/serve-tls.ts';
+import { plaintextRefusal, unprotectedPorts } from '../../server/serve-tls.ts';
 import { type Finding, fail, ok, orOk, warn } from './finding.ts';
 import type { Cluster, Machine } from './subjects.ts';
 
@@ -45,13 +45,9 @@ export function protectionFindings({ config, env, pid }: Pick<Machine, 'config' 
   return [ok(config.tls === undefined ? 'there is no TLS, and only this machine reaches the ports' : 'others need a certificate')];
 }
 
-/** Checks the reachable nodes. For older versions, protection is inferred from how this client connected. */
-export function clusterProtectionFindings({ status, members, tls }: Pick<Cluster, 'status' | 'members' | 'tls'>): readonly Finding[] {
-  const addressOf = (node: string) => members.members.find(({ id }) => id === node)?.clientAddress ?? '';
-  const open = (status.partitions[0]?.nodes ?? [])
-    .filter(({ storage }) => storage !== undefined)
-    .filter(({ id, isProtected }) => !(isProtected ?? (tls !== undefined || !isNonLoopback(addressOf(id)))))
-    .map(({ id }) => id);
+/** Checks the reachable nodes. */
+export function clusterProtectionFindings({ status }: Pick<Cluster, 'status'>): readonly Finding[] {
+  const open = (status.partitions[0]?.nodes ?? []).filter(({ isProtected }) => isProtected === false).map(({ id }) => id);
   if (open.length > 0) return [warn(`any client that can reach ${open.join(', ')} can read and write the ledger`, PROTECT)];
   return [ok('other machines need a certificate, or do not reach the nodes')];
 }

@@ -17,8 +17,7 @@ export async function runCreate(args: ArgumentsOf<typeof CREATE_TOKEN>, context:
   const token = await createToken(outputPathOf(file), { name, role });
   render.document({ name, role, token }, () => token);
   if (render.format === 'table') render.note(`added '${name}' with the role ${role} to ${file}; the token cannot be shown again`);
-  if (render.format === 'table' && role === 'scoped')
-    render.note(`give it rights with \`ledgerline grants set ${name}\`; a gateway before version 0.3.0 cannot use this file`);
+  if (render.format === 'table' && role === 'scoped') render.note(`give it rights with \`ledgerline grants set ${name}\``);
   return EXIT.ok;
 }
 

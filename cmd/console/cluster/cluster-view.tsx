@@ -175,7 +175,7 @@ function clockText(timeMs: number, timeZone: TimeZone): string {
 function TimelineBody({ data, events }: { readonly data: TimelineData | undefined; readonly events: readonly ClusterEvent[] }) {
   const timeZone = useTimeZone();
   if (data === undefined || data.lanes.length === 0)
-    return <Empty title="No node reports its activity">The timeline needs running nodes of version 0.2.0 or later.</Empty>;
+    return <Empty title="No node reports its activity">The timeline needs a running node.</Empty>;
   return (
     <div class="card-body">
       <LiveTimeline data={data} />

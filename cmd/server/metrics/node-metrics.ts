@@ -27,7 +27,7 @@ export interface MetricSources {
   readonly openStreams: () => readonly string[];
   /** The numbers of queued and of dropped audit log lines. */
   readonly audit?: { readonly waiting: number; readonly missing: number };
-  /** The version of each connected peer. Nodes before 0.1.0 do not report one. */
+  /** The version of each connected peer. */
   readonly peerVersions?: () => readonly (string | undefined)[];
 }
 

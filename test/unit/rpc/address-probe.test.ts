@@ -9,7 +9,6 @@ import { setImmediate as nextIteration } from 'node:timers/promises';
 import type { NodeId } from '../../../consensus/vocabulary/types.ts';
 import { TcpAddressProber } from '../../../rpc/address-probe.ts';
 import { PortLimit } from '../../../rpc/connection-limit.ts';
-import { VERSION } from '../../../rpc/version.ts';
 
 const HOST = '127.0.0.1';
 const N1 = 'n1' as NodeId;
@@ -17,7 +16,7 @@ const NEVER_MS = 60_000;
 
 /** A port on which n1 answers probes and echoes everything else, unless another program serves it. */
 async function listen(t: TestContext, otherProgram?: (socket: Socket) => unknown, portLimit = new PortLimit(100)) {
-  const prober = new TcpAddressProber({ id: N1, portLimit, versionOf: () => VERSION });
+  const prober = new TcpAddressProber({ id: N1, portLimit, isConnected: () => true });
   const server = createServer((socket) =>
     otherProgram ? otherProgram(socket.on('error', () => undefined).resume()) : socket.pipe(socket),
   );
@@ -87,10 +86,4 @@ test('a port is busy while it accepts connections, and at its limit', async (t) 
     await nextIteration();
     assert.equal(prober.isPortBusy(), isFull);
   }
-});
-
-test('releases that would take a probe for a client are not probed', () => {
-  const canProbe = (version?: string) =>
-    new TcpAddressProber({ id: N1, portLimit: new PortLimit(1), versionOf: () => version }).canProbe(N1);
-  assert.deepEqual([undefined, '0.1.0', '0.6.9', '0.7.0', '0.10.0', '1.0.0'].filter(canProbe), ['0.7.0', '0.10.0', '1.0.0']);
 });

@@ -69,7 +69,7 @@ test('nodes at adjacent steps communicate, and a TLS-only node never uses plaint
 async function clientPort(t: TestContext, step: Step): Promise<string> {
   const common = { address: '127.0.0.1:0', log: () => undefined, waitingFor: () => '' };
   const portLimit = new PortLimit(100);
-  const prober = new TcpAddressProber({ id: 'n2' as NodeId, portLimit, versionOf: () => undefined });
+  const prober = new TcpAddressProber({ id: 'n2' as NodeId, portLimit, isConnected: () => false });
   const server = await ClientServer.listen({ ...common, portLimit, prober, credentials: await portAt(step) });
   t.after(() => server.close());
   server.serve(new FakeNode());

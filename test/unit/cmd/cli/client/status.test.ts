@@ -108,13 +108,13 @@ test("a follower needs attention if its log ends before the leader's begins", ()
 });
 
 test("the first line shows the version, or each node's version if they differ", () => {
-  const firstLine = (...versions: (string | undefined)[]) => {
-    const nodes = versions.map((version, at) => ({ ...nodeOf(`n${at + 1}`), ...(version === undefined ? {} : { version }) }));
+  const firstLine = (...versions: string[]) => {
+    const nodes = versions.map((version, at) => ({ ...nodeOf(`n${at + 1}`), version }));
     const away: NodeStatus = { ...nodeOf('n9'), role: 'unreachable', digest: '', storage: undefined };
     return statusText(statusOf([...nodes, away])).split('\n')[0];
   };
-  assert.equal(firstLine('0.2.0', '0.2.0'), 'cluster c   version 0.2.0');
-  assert.equal(firstLine('0.2.0', undefined), 'cluster c   versions: n1 0.2.0, n2 before 0.1.0');
+  assert.equal(firstLine('0.8.0', '0.8.0'), 'cluster c   version 0.8.0');
+  assert.equal(firstLine('0.8.0', '0.9.0'), 'cluster c   versions: n1 0.8.0, n2 0.9.0');
   assert.equal(firstLine(), 'cluster c');
 });
 

@@ -60,8 +60,8 @@ test('each kind of problem is detected by its check', async () => {
     'FAIL nodes: n3 cannot be queried: it has expired',
   ]);
   assert.deepEqual(await concerns({ committed: undefined }), ['FAIL leaders: nothing commits in partition 1']);
-  assert.deepEqual(await concerns({ nodes: [{ version: '0.2.0' }, { version: '0.2.0' }, {}] }), [
-    'WARN versions: n1 runs 0.2.0, n2 runs 0.2.0, n3 runs a version before 0.1.0',
+  assert.deepEqual(await concerns({ nodes: [{ version: '0.8.0' }, { version: '0.8.0' }, { version: '0.9.0' }] }), [
+    'WARN versions: n1 runs 0.8.0, n2 runs 0.8.0, n3 runs 0.9.0',
   ]);
   assert.deepEqual(await concerns({ nodes: [{ applied: 20_000 }, { applied: 20_000 }, {}] }), [
     'WARN lag: n3 lacks 19999 entries of partition 1',
@@ -181,12 +181,10 @@ test('an unresponsive cluster is a finding with a next step', async () => {
   assert.deepEqual(found, [{ check: 'nodes', result: 'FAIL', message: 'no node answered', remedy: 'start one' }]);
 });
 
-test('nodes exposed without TLS are reported, even if they are too old to report it themselves', async () => {
-  const address = 'n1.example:7401';
-  assert.deepEqual(await concerns({ nodes: [{ isProtected: true }, { isProtected: false }, { isProtected: true }], address }), [
+test('nodes exposed without TLS are reported', async () => {
+  assert.deepEqual(await concerns({ nodes: [{ isProtected: true }, { isProtected: false }, { isProtected: true }] }), [
     'WARN protection: any client that can reach n2 can read and write the ledger',
   ]);
-  assert.match((await concerns({ address })).join(), /^WARN protection: any client that can reach n1, n2, n3 can/);
 });
 
 test('the certificates that nodes present are checked', async (context) => {
