@@ -7,7 +7,7 @@ import { clusterIdOf, readGenesis } from '../../log/identity/genesis-file.ts';
 import { readOnlyDisk } from '../../log/inspect/read-only-disk.ts';
 import type { RecordStore } from '../server/bootstrap-record.ts';
 import { abandonRestore } from '../server/record-state.ts';
-import { FENCING_PAGE, markFileOf, rememberedMarks } from '../server/replacement-guard.ts';
+import { ABANDON_PAGE, markFileOf, rememberedMarks } from '../server/replacement-guard.ts';
 import type { ServerConfig } from '../server/server-config.ts';
 import { CommandError, usageError } from '../shared/exit.ts';
 import { asCommandError } from '../shared/log-errors.ts';
@@ -94,7 +94,7 @@ async function recordedSuccessor(store: RecordStore, cluster: string): Promise<s
   const successor = await store.successorOf(cluster);
   if (successor === undefined) return undefined;
   if (store.kind === 'configmap')
-    throw usageError(`${successor} still records the restore`, `uninstall that release, and delete its record: ${FENCING_PAGE}`);
+    throw usageError(`${successor} still records the restore`, `uninstall that release, and delete its record: ${ABANDON_PAGE}`);
   const record = await store.read();
   return (record?.cluster ?? cluster) === cluster ? undefined : (record?.archives[0] ?? NO_ARCHIVE);
 }

@@ -2,7 +2,7 @@
 // from their own settings.
 
 import type { BootstrapRecord } from '../server/record-state.ts';
-import { FENCING_PAGE } from '../server/replacement-guard.ts';
+import { ABANDON_PAGE } from '../server/replacement-guard.ts';
 import type { ServerConfig } from '../server/server-config.ts';
 import type { WorkContext } from '../shared/progress.ts';
 import { shellLine } from '../shared/shell.ts';
@@ -86,7 +86,7 @@ export function addDiscardFlags(urls: readonly string[]): string {
 export function warnMarksStay(places: readonly string[], { note, howToAbandon }: Pick<Host, 'note' | 'howToAbandon'>): void {
   note(`WARNING: the old cluster stays marked as replaced in ${places.join(' and ')}, so its nodes stop and refuse to start`);
   note(`complete the restore, or remove the mark: ${howToAbandon}`);
-  note(`--force is needed while the restored cluster has never started: ${FENCING_PAGE}#abandon-a-restore`);
+  note(`--force is needed while the restored cluster has never started: ${ABANDON_PAGE}`);
 }
 
 /** Recognizes a backup or an archive by its path or URL. Throws a usage error. */

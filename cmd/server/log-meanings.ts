@@ -199,7 +199,7 @@ export const LOG_MEANINGS: Readonly<Record<LogEvent, string>> = {
   compacted: 'Retention deleted old entries. The log now starts at `firstIndex`.',
 
   'preferred-leader-unknown':
-    'The [preferred leader](../operating/regions.md#preferred-leaders) `about` is not a member. Correct the list, unless that node is about to join.',
+    'The [preferred leader](../operating/sizing.md#preferred-leaders) `about` is not a member. Correct the list, unless that node is about to join.',
 
   'clock-jumped':
     'The system clock was stepped by `byMs`, or the machine was suspended. If you did not expect that, [check NTP](../operating/runbook.md#clock-skew).',

@@ -46,7 +46,7 @@ export const raftSchema = z
     preferredLeaders: z.array(nodeId, 'expected a list of node ids, e.g. [n1]').default([]).meta({
       title: 'list of node ids',
       description:
-        'The voters that [lead whenever they are fit and stable](../operating/regions.md#preferred-leaders). With `cluster.places`, list the names of pods.',
+        'The voters that [lead whenever they are fit and stable](../operating/sizing.md#preferred-leaders). With `cluster.places`, list the names of pods.',
       defaultText: 'all voters',
     }),
   })

@@ -111,7 +111,7 @@ export class RecordGuard {
       return isRestored ? undefined : 'records a restore that this volume lacks. Delete the pod, so that it restores again';
     }
     const started = 'records an earlier ledger. If its nodes still have their data, start them. Otherwise restore it';
-    if (this.#store.kind === 'configmap') return `${started} as a new release: docs/operating/kubernetes-restore.md`;
+    if (this.#store.kind === 'configmap') return `${started} as a new release: docs/operating/restore.md`;
     // Outside the chart, only an operator restores a directory.
     if (restoredFrom !== undefined) return undefined;
     return `${started}: docs/operating/restore.md. To start a new, empty ledger instead, delete that file on all nodes`;

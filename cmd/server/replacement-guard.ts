@@ -24,7 +24,8 @@ const WAITING_CHECK_MS = 100;
 const START_RETRY_MS = 250;
 /** In the state directory, where earlier releases ignore it. */
 const FILE_NAME = 'replaced';
-export const FENCING_PAGE = 'docs/reference/restore.md';
+const FENCING_PAGE = 'docs/reference/restore.md';
+export const ABANDON_PAGE = 'docs/operating/restore.md#abandon-a-restore';
 
 /** A place where a restore marks the cluster that it replaces. */
 export interface MarkSource {

@@ -124,7 +124,7 @@ tls:
   # You create and renew the Secrets, which the notes of `helm install --dry-run` list.
   existingSecrets: false
 
-# Restores a ledger into this release: docs/operating/kubernetes-restore.md.
+# Restores a ledger into this release: docs/operating/restore.md.
 #   release: ledger            # the old StatefulSet
 #   from: s3://acme/ledger     # its archive; at another provider, list it in config.history.archives
 #   fromClaims: []             # its surviving claims

@@ -77,7 +77,7 @@ publishers:
     # brokerCertificate: events.crt # a client certificate, which needs its key
     # brokerKey: events.key
 
-# See docs/operating/bundle-restore.md.
+# See docs/operating/restore.md.
 # restore:
 #   from: s3://acme-ledger/old # at another provider, its settings belong in config.history.archives
 #   fenced: true # confirms that no old node can run again. A drill does not need it

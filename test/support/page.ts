@@ -51,13 +51,27 @@ export function yamlIn(location: string, index = 0) {
   return parse(blockIn(location, 'yaml', index));
 }
 
+/** Omits the subsections whose headings do not end with `variant`. */
+function onlyVariant(markdown: string, variant: string): string {
+  const sections = markdown.split(/^(?=##+ )/m);
+  return sections.filter((section) => !section.startsWith('### ') || section.split('\n', 1)[0]?.endsWith(variant)).join('');
+}
+
+interface PagePart {
+  /** Two tests can divide a page at a heading, with `before` and `from`. */
+  readonly before?: string;
+  readonly from?: string;
+  /** Of the alternative subsections of each step, selects those whose heading ends with this text. */
+  readonly variant?: string;
+}
+
 export class Page {
   readonly #path: string;
   readonly #left: string[];
 
-  /** `path` is as in `readPage`. Two tests can divide a page at a heading, with `before` and `from`. */
-  constructor(path: string, { before, from }: { readonly before?: string; readonly from?: string } = {}) {
-    const markdown = readPage(path);
+  /** `path` is as in `readPage`. */
+  constructor(path: string, { before, from, variant }: PagePart = {}) {
+    const markdown = variant === undefined ? readPage(path) : onlyVariant(readPage(path), variant);
     const positionOf = (heading: string | undefined): number | undefined => {
       if (heading === undefined) return undefined;
       assert.ok(markdown.includes(`\n${heading}\n`), `${path} has the heading ${heading}`);

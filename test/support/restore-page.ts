@@ -5,10 +5,10 @@ const PAGE = 'docs/operating/restore.md';
 
 /** Saves `/var/lib/ledgerline.old` into `/backup/left`. */
 export function saveWithoutArchive(): string {
-  return new Page(`${PAGE}#2-combine-the-surviving-disks`).next('ledgerline backup save').replace(/\s*\\\n.*/, '');
+  return new Page(`${PAGE}#combine-by-hand`).next('ledgerline backup save').replace(/\s*\\\n.*/, '');
 }
 
 /** Restores `/backup/left` with `node.yaml`. */
 export function restoreFromBackup(): string {
-  return new Page(`${PAGE}#4-restore-every-node`).next('ledgerline restore').replace(/s3:\S+ --key-file \S+/, '/backup/left');
+  return new Page(`${PAGE}#restore-by-hand`).next('ledgerline restore').replace(/s3:\S+ --key-file \S+/, '/backup/left');
 }

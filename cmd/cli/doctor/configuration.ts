@@ -32,7 +32,7 @@ export function voterFindings(voters: number, has: string): readonly Finding[] {
   const spare = voters / 2 - 1;
   const survives = spare === 0 ? 'tolerates no failure' : `tolerates the loss of ${spare}, the same as with ${voters - 1}`;
   // Nodes do not know their regions. With one voter fewer, the larger region would commit alone.
-  const advice = 'run an odd number of voters, unless half of them are in each of two regions: docs/operating/regions.md';
+  const advice = 'run an odd number of voters, unless half of them are in each of two regions: docs/operating/sizing.md#regions';
   return [warn(`${has} ${voters} voters, and ${survives}`, advice)];
 }
 

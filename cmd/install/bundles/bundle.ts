@@ -17,7 +17,7 @@ export const TOKENS = '/etc/ledgerline-gateway/tokens.txt';
 export const DATA = '/var/lib/ledgerline';
 export const BOOTSTRAP_RECORD = '/var/lib/ledgerline-bootstrap/record.json';
 export const UNITS = '/etc/systemd/system';
-export const RESTORE_PAGE = 'docs/operating/bundle-restore.md';
+export const RESTORE_PAGE = 'docs/operating/restore.md';
 
 export const serviceSchema = z.object({
   unit: z.string(),

@@ -133,7 +133,7 @@ export async function abandonOnNode(
   const { node, restoreFrom, isDrill } = installation.manifest;
   if (isDrill) throw refusal('a drill has replaced no cluster', `remove it instead: ${RESTORE_PAGE}#drills`);
   if (node === undefined) throw refusal('this bundle has no node', 'run install.sh instead');
-  if (restoreFrom !== undefined) throw refusal('this bundle still has the restore', 'follow docs/reference/restore.md#abandon-a-restore');
+  if (restoreFrom !== undefined) throw refusal('this bundle still has the restore', 'follow docs/operating/restore.md#abandon-a-restore');
   await installation.checkOwner();
   if (await installation.isActive(NODE_UNIT)) throw refusal('the node is running', 'first run: systemctl stop ledgerline');
   const recordRevocations = await checkRevocations(installation);

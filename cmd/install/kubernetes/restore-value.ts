@@ -2,10 +2,10 @@
 import * as z from 'zod';
 import { MEMBERS_MAX } from '../../../consensus/vocabulary/limits.ts';
 import type { BootstrapRecord } from '../../server/record-state.ts';
-import { FENCING_PAGE } from '../../server/replacement-guard.ts';
+import { ABANDON_PAGE } from '../../server/replacement-guard.ts';
 import { usageError } from '../../shared/exit.ts';
 
-export const RESTORE_PAGE = 'docs/operating/kubernetes-restore.md';
+export const RESTORE_PAGE = 'docs/operating/restore.md';
 export const RECORD_SUFFIX = '-bootstrap';
 
 const offset = z.union([z.string(), z.int()]).transform(String);
@@ -50,7 +50,7 @@ export function hasTarget({ to, until }: RestoreRequest): boolean {
 }
 
 export function abandonHint(release: string): string {
-  return `abandon it: uninstall ${release}, delete its own claims and ConfigMap ${release}${RECORD_SUFFIX}, and see ${FENCING_PAGE}`;
+  return `abandon it: uninstall ${release}, delete its own claims and ConfigMap ${release}${RECORD_SUFFIX}, and see ${ABANDON_PAGE}`;
 }
 
 /** Every pod that the StatefulSet of a release can have. */

@@ -1,4 +1,4 @@
-// What a comparison reports for one transaction of the source. docs/reference/reconcile.md defines the results.
+// What a comparison reports for one transaction of the source. docs/reference/restore.md defines the results.
 import type { Change, LoggedTransaction } from '../source/logged-changes.ts';
 
 export type Verdict =

@@ -7,7 +7,7 @@ import type { Source } from './sources.ts';
 import type { Summary } from './summary.ts';
 
 export interface NextStep {
-  /** docs/reference/reconcile.md defines these. */
+  /** docs/reference/restore.md defines these. */
   readonly step: 'apply' | 'resubmit' | 'exclude' | 'correct' | 'later-source' | 'records' | 'resume' | 'none';
   readonly text: string;
 }

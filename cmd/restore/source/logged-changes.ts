@@ -14,7 +14,7 @@ import type { Entry } from '../../../consensus/vocabulary/types.ts';
 /** An administrative change. The log has all settings of an updated account, and not which of them the request gave. */
 export type Change = Extract<WireAccountOperation, { readonly kind: 'open' | 'update' | 'grant' | 'revoke' | 'closePeriod' }>;
 
-/** docs/reference/reconcile.md defines these. */
+/** docs/reference/restore.md defines these. */
 export type TransactionKind = 'payment' | 'hold' | 'expiry' | 'change' | 'record' | 'decline' | 'void' | 'answer';
 
 export interface LoggedTransaction {

@@ -1,4 +1,4 @@
-{{/* What the bootstrap record and a restore add to a node's pod. See docs/operating/kubernetes-restore.md. */}}
+{{/* What the bootstrap record and a restore add to a node's pod. See docs/operating/restore.md. */}}
 
 {{/* The full name of the old release, if it is known and in this namespace. */}}
 {{- define "ledgerline.restore.release" -}}

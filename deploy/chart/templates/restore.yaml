@@ -51,11 +51,11 @@ filters: {{ include "ledgerline.prepare.filters" . }}
 {{- $restore := .Values.restore }}
 {{- if $restore }}
 {{- if not (or $restore.from $restore.fromClaims) }}
-{{- fail "restore needs from, fromClaims or both: docs/operating/kubernetes-restore.md" }}
+{{- fail "restore needs from, fromClaims or both: docs/operating/restore.md" }}
 {{- else if $restore.drill }}
 {{- include "ledgerline.restore.checkDrill" . }}
 {{- else if not $restore.fenced }}
-{{- fail "make sure that no old node can run again, and then set restore.fenced=true: docs/operating/kubernetes-restore.md" }}
+{{- fail "make sure that no old node can run again, and then set restore.fenced=true: docs/operating/restore.md" }}
 {{- else if or (not .Values.archive.enabled) (eq ($restore.from | default "") .Values.archive.url) }}
 {{- fail "a restore needs an unused archive.url: set it to a new prefix" }}
 {{- end }}

@@ -70,7 +70,7 @@ test('a node without its key index is recovered from its directory and the archi
   const archive = { url: `${url}-next`, keyFile };
   const next = await DevCluster.prepare({ directory: join(directory, 'next'), nodes: 1, partitions: 1, basePort: 0, storage, archive });
   cleanups.after(() => next.stop('SIGKILL'));
-  const page = new Page('docs/operating/restore.md#2-combine-the-surviving-disks');
+  const page = new Page('docs/operating/restore.md#combine-by-hand');
   const shell = await OperatorShell.open(cleanups, { url: '' });
   const backup = { '/backup/left': join(directory, 'left') };
   const values = { ...backup, '/var/lib/ledgerline.old': data, 's3://acme-ledger/production': url, 'archive.key': keyFile };

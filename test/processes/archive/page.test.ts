@@ -60,7 +60,7 @@ test('the documented commands save, verify and restore an archive and a backup',
   saving.end();
   verifying.end();
 
-  const steps = new Page(RESTORE, { before: '## Point-in-time recovery' });
+  const steps = new Page(RESTORE, { variant: 'by hand', before: '## Point-in-time recovery' });
   const data = { '/var/lib/ledgerline': cluster.dataDirectory('n1') };
   await shell.run(steps.next('sudo systemctl stop'), { on: 'n1' });
   await shell.run(steps.next('sudo mv'), { values: data });

@@ -130,7 +130,7 @@ test('the remaining history stays readable after a loss, a new key and the delet
 test('the IAM policy covers every prefix that the manual uses in its bucket', () => {
   const { Statement } = JSON.parse(blockIn('docs/operating/object-stores.md#amazon-s3', 'json'));
   const allowed = new RegExp(`^${Statement[1].Resource.replaceAll('*', '.*')}$`);
-  const restored = /such as\s+`(.*?)`/.exec(readPage('docs/operating/restore.md#3-configure-the-new-nodes'))?.[1];
+  const restored = /such as\s+`(.*?)`/.exec(readPage('docs/operating/restore.md#2-configure-the-new-nodes'))?.[1];
   const saved = [...readPage(PATH).matchAll(/save s3:\/\/(\S+)/g)].map((match) => match[1]);
   for (const prefix of [`acme-ledger/${restored}`, ...saved]) assert.match(`arn:aws:s3:::${prefix}/archive.json`, allowed);
 });

@@ -1,4 +1,4 @@
-// Follows docs/operating/kubernetes-restore.md: a drill beside a live release, and then the four steps of a recovery
+// Follows docs/operating/restore.md: a drill beside a live release, and then the steps of a recovery
 // whose source lacks the last transactions. The recovery replays them. The drill resubmits instead, with the commands
 // of the last release, whose chart must accept all values. Each step continues from the previous one.
 
@@ -19,7 +19,8 @@ import { startPostgres, startReceiver, startS3, startStream } from './harness/se
 const scope = new Cleanups();
 after(() => scope.run());
 
-const PAGE = 'docs/operating/kubernetes-restore.md';
+const PAGE = 'docs/operating/restore.md';
+const RELEASED_STEP = 'docs/operating/kubernetes-restore.md#2-reconcile';
 const TIMEOUT = '--timeout=15m';
 const SECRETS = { credentialsSecret: 's3', keySecret: 'archive-key' };
 const UNRECONCILED = /no partition was resumed: partition 1 is not reconciled.*ledgerline resume --force/s;
@@ -114,7 +115,7 @@ async function drill(): Promise<void> {
   await payments.archived();
   const archived = BigInt(payments.acknowledged.size);
   payments.resume();
-  const restore = { ...yamlIn(`${PAGE}#drills`).restore, from };
+  const restore = { ...yamlIn(`${PAGE}#a-drill-with-helm`).restore, from };
   const settings = { ...values, archive: { url: s3.newUrl(), ...SECRETS }, restore };
   await checkReleasedValues(settings);
   await ns.install('drill', settings, TIMEOUT);
@@ -132,7 +133,7 @@ async function drill(): Promise<void> {
   await payments.more();
   await payments.archived();
   const resubmitted = payments.acknowledged.size;
-  const reconcile = commandsAt(`${released}/${PAGE}#2-reconcile`)[0]?.replace('ledger2', 'drill') ?? assert.fail();
+  const reconcile = commandsAt(`${released}/${RELEASED_STEP}`)[0]?.replace('ledger2', 'drill') ?? assert.fail();
   await assert.rejects(ns.shell([reconcile]), /run this command with --apply/);
   await resubmit([...payments.acknowledged.keys()].slice(Number(restored)), drillTls);
   // An archive cannot prove that it has every commit.
@@ -178,7 +179,7 @@ async function firstResponseToTopUp(): Promise<string> {
 test('a paused restore pays every order once', async (context) => {
   const step = stepsOf(context, ns);
   let leaked: typeof tls;
-  const reconciles = commandsOf('2-reconcile').filter((line) => line.includes('ledgerline reconcile'));
+  const reconciles = commandsOf('reconcile-with-helm').filter((line) => line.includes('ledgerline reconcile'));
   const [withArchive = '', withClaims = '', replay = ''] = reconciles;
 
   await step('a drill resubmits, leaves production paying, and starts no feed', drill);
@@ -186,14 +187,14 @@ test('a paused restore pays every order once', async (context) => {
   await step('the restore is paused, although the drill still runs, and the mirror rewinds', async () => {
     const to = [`1:${await makeLostOrder()}`];
     await ledger.close();
-    await ns.shell(commandsOf('stop-the-old-release'));
-    const { restore, formerNames } = yamlIn(`${PAGE}#install-a-new-release`);
+    await ns.shell(commandsOf('stop-with-helm'));
+    const { restore, formerNames } = yamlIn(`${PAGE}#configure-with-helm`);
     const settings = { ...values, formerNames, archive: { url: s3.newUrl(), ...SECRETS }, restore: { ...restore, from, to } };
     await checkReleasedValues(settings);
     await ns.writeValues(settings);
     await assert.rejects(ns.shell(['helm install ledger2 deploy/chart -f values.yaml --set restore.reconciled=true']));
     assert.match(await ns.kubectl('logs', 'job/ledger2-prepare'), /set before the restore/);
-    assert.match(await ns.shell(commandsOf('install-a-new-release')), /The new cluster is paused/);
+    assert.match(await ns.shell(commandsOf('restore-with-helm')), /The new cluster is paused/);
     await ns.helm('uninstall', 'drill');
     ledger = await ns.connect('ledger2', tls);
     assert.match(await firstResponseToTopUp(), /paused/);
@@ -207,7 +208,7 @@ test('a paused restore pays every order once', async (context) => {
   });
 
   await step('an early `reconciled` fails as `resume` does, and leaves the pause, its gateway and the exports', async () => {
-    const download = commandsOf('2-reconcile').filter((line) => !reconciles.includes(line));
+    const download = commandsOf('reconcile-with-helm').filter((line) => !reconciles.includes(line));
     await ns.shell(download);
     for (const command of [withArchive, withClaims]) await assert.rejects(ns.shell([command]), /order:attempt-2/);
     await assert.rejects(ns.kubectl('exec', 'ledger2-0', '--', 'ledgerline', 'resume'), UNRECONCILED);

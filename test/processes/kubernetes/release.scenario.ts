@@ -4,4 +4,4 @@ import { LAST_RELEASE } from '../../support/released.ts';
 import { checkInstallation } from './released-installation.ts';
 
 test('an installation of the last release', (context) =>
-  checkInstallation(context, { commit: LAST_RELEASE, scenario: 'release', page: 'docs/reference/restore.md' }));
+  checkInstallation(context, { commit: LAST_RELEASE, scenario: 'release', page: 'docs/operating/restore.md' }));

@@ -1,5 +1,5 @@
 // Installs a release from its own chart and image. Upgrades it and rolls it back under payments, and then
-// follows "Abandon a restore" of docs/reference/restore.md. Each test continues from the previous one.
+// follows "Abandon a restore" of docs/operating/restore.md. Each test continues from the previous one.
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import type { TestContext } from 'node:test';
@@ -98,11 +98,11 @@ export async function checkInstallation(
   await step('serves again after its restore is abandoned', async () => {
     await payments.archived();
     await ledger.close();
-    await ns.shell(commandsIn(readPage('docs/operating/kubernetes-restore.md#stop-the-old-release')));
+    await ns.shell(commandsIn(readPage('docs/operating/restore.md#stop-with-helm')));
     const restore = { release: 'ledger', from: archive.url, fromClaims: [], fenced: true };
     await ns.install('ledger2', { image, archive: { ...archive, url: s3.newUrl() }, restore }, TIMEOUT);
     await ns.writeValues({ image, archive, gateway: { replicas: 0 } }, 'old-values.yaml');
-    await ns.shell(commandsIn(readPage(`${page}#abandon-a-restore`)).filter((line) => /^(helm|kubectl) /.test(line)));
+    await ns.shell(commandsIn(readPage(`${page}#abandon-with-helm`)));
     payments.resume(await ns.connect('ledger', tls));
     await payments.more();
     await payments.verify();

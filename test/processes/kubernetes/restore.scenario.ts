@@ -1,4 +1,4 @@
-// Follows docs/operating/kubernetes-restore.md through the loss of one, two and three volumes. Each test continues
+// Follows docs/operating/restore.md through the loss of one, two and three volumes. Each test continues
 // from the previous one.
 
 import assert from 'node:assert/strict';
@@ -17,7 +17,7 @@ const scope = new Cleanups();
 after(() => scope.run());
 
 const SECRETS = { credentialsSecret: 's3', keySecret: 'archive-key' };
-const COMMANDS = commandsIn(readPage('docs/operating/kubernetes-restore.md'));
+const COMMANDS = ['stop', 'restore'].flatMap((step) => commandsIn(readPage(`docs/operating/restore.md#${step}-with-helm`)));
 
 const podsOf = (release: string) => [0, 1, 2].map((ordinal) => `${release}-${ordinal}`);
 

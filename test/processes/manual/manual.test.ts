@@ -116,7 +116,7 @@ test('runbook.md: the commands within the procedures show what the operator is t
   const named = [
     'docs/operating/runbook.md',
     'docs/operating/troubleshooting.md',
-    'docs/reference/restore.md#a-log-that-stops-its-followers',
+    'docs/operating/restore.md#a-log-that-stops-its-followers',
   ]
     .map(readPage)
     .join('')

@@ -38,7 +38,7 @@ test('the command that an interrupted restore prints removes its mark', { timeou
   assert.equal(await runCommandLine(words, { ...surroundings, sleep: async () => interrupt.abort() }), 130, output);
   assert.match(output, /may still be growing.*stays marked as replaced in file:\S+\/live,/s);
 
-  const documented = new Page('docs/reference/restore.md#abandon-a-restore').next('ledgerline backup abandon-restore');
+  const documented = new Page('docs/operating/restore.md#abandon-by-hand').next('ledgerline backup abandon-restore');
   assert.ok(output.includes(`: ${documented} --force\n`), output);
   await old.stop('SIGTERM');
   const shell = await OperatorShell.open(context, { url: old.url });

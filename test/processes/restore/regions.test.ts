@@ -1,4 +1,4 @@
-// The two lossless layouts of docs/operating/regions.md lose the leader's region under load. A proxy delays the links
+// The two lossless layouts of docs/operating/sizing.md lose the leader's region under load. A proxy delays the links
 // between regions.
 import assert from 'node:assert/strict';
 import { appendFile, mkdtemp, rm } from 'node:fs/promises';
@@ -11,11 +11,12 @@ import { identifyByPreamble } from '../../../cmd/chaos/targets/proxy-preamble.ts
 import { linksBetween } from '../../../cmd/chaos/targets/target.ts';
 import { type DevAddresses, DevCluster, type DevClusterOptions } from '../../../cmd/testkit/dev-cluster.ts';
 import { OperatorShell } from '../../support/operator-shell.ts';
-import { Page, yamlIn } from '../../support/page.ts';
+import { yamlIn } from '../../support/page.ts';
 import { type CleanupScope, commandsOf, makeLeader, ready, temporaryDirectory, until, variablesFor } from '../../support/processes.ts';
 import { connectTo } from '../../support/reconciliation.ts';
+import { restoreFromBackup, saveWithoutArchive } from '../../support/restore-page.ts';
 
-const PAGE = 'docs/operating/regions.md';
+const PAGE = 'docs/operating/sizing.md';
 const ONE_WAY_MS = 30;
 const WRITERS = 4;
 /** A node that a busy machine has stalled receives no partition for five minutes. */
@@ -38,7 +39,7 @@ async function startRegions(context: TestContext, regions: string[][], raft = {}
   const links = regions.flatMap((region, at) => linksBetween(region, regions.slice(at + 1).flat()));
   proxy.apply(links, { kind: 'delay', ms: ONE_WAY_MS, jitterMs: 0 });
   const ids = regions.flat();
-  const settings = `raft: ${JSON.stringify({ ...yamlIn('docs/operating/sizing.md#election-timeouts').raft, ...raft })}\n`;
+  const settings = `raft: ${JSON.stringify({ ...yamlIn(`${PAGE}#election-timeouts`).raft, ...raft })}\n`;
   const route = async ({ id, client, peer }: DevAddresses) => {
     const port = await proxy.listen({ to: id, port: Number(peer.split(':')[1]), identify: identifyByPreamble(() => ids) });
     return { id, client, peer: `${PROXY_HOST}:${port}` };
@@ -124,15 +125,13 @@ test('two survivors of four voters restore every commit, with nothing to reconci
 
   const next = await prepare(context, {});
   const shell = await OperatorShell.inProcess(context, { url: next.url, env: variablesFor(next) });
-  const page = new Page(`${PAGE}#two-regions`);
   const values = { '/backup/left': join(await temporaryDirectory(context), 'left') };
-  const survivors = { '/mnt/n3': cluster.dataDirectory('n3'), '/mnt/n4': cluster.dataDirectory('n4') };
-  const saved = await shell.run(page.next('ledgerline backup save'), { values: { ...values, ...survivors } });
+  const survivors = { '/var/lib/ledgerline.old': cluster.dataDirectory('n3'), '/mnt/n4': cluster.dataDirectory('n4') };
+  const saved = await shell.run(`${saveWithoutArchive()} --from-data /mnt/n4`, { values: { ...values, ...survivors } });
   assert.match(saved.out + saved.err, /nothing that was acknowledged is missing/);
-  await shell.run(page.next('ledgerline restore'), { values: { ...values, 'node.yaml': next.configFile('n1') } });
+  await shell.run(restoreFromBackup(), { values: { ...values, 'node.yaml': next.configFile('n1') } });
   next.startNode('n1');
   await ready(next);
-  await shell.run(page.next('ledgerline reconcile'), { values });
-  page.end();
+  await shell.run('ledgerline reconcile /backup/left && ledgerline resume', { values });
   await checkKept(await connectTo(context, next, { reconcile: false }), offsets);
 });

@@ -19,23 +19,21 @@ const REMOTE = ['n4', 'n5', 'n6'];
 const BETWEEN_REGIONS = linksBetween([...PRIMARY, 'client'], REMOTE);
 const ONE_WAY_MS = 100;
 
-const page = new Page('docs/operating/regions.md#standby-in-another-region');
-const failover = new Page('docs/reference/restore.md#unreachable-nodes');
+const page = new Page('docs/operating/maintenance.md#standby-in-another-region');
 const commands = {
   add: page.next('ledgerline members add'),
   transaction: page.next('ledgerline get'),
   get: page.next('ledgerline state get'),
   list: page.next('ledgerline members list'),
   lag: page.next('ledgerline status'),
+  fence: page.next('for node'),
   promote: page.next('ledgerline members promote'),
   replace: { n5: page.next('ledgerline members replace n1'), n6: page.next('ledgerline members replace n2') },
   transfer: page.next('ledgerline transfer-leader'),
   remove: page.next('ledgerline members remove'),
-  fence: failover.next('for node'),
   stop: new Page('docs/operating/restore.md').next('sudo systemctl stop'),
 };
 page.end();
-failover.end();
 
 /** Starts the voters with TLS. `settings` is appended to the configuration of every node. */
 async function twoRegions(context: TestContext, settings = '') {

@@ -44,7 +44,7 @@ import {
   underPayments,
 } from './workstation.ts';
 
-const DRILLS = 'docs/operating/bundle-restore.md#drills';
+const DRILLS = 'docs/operating/restore.md#a-drill-with-bundles';
 const NEW_KEY = `${INSTALL}#replace-the-archive-key`;
 /** The hold outlasts its capture, but not the restore. */
 const HOLD_MS = 30_000;
@@ -61,7 +61,7 @@ const lostKeys: string[] = [];
 const CHARGE = { from: 'wallets:alice', to: 'shop' };
 const PAYMENT = { path: 'transfers', body: { ...CHARGE, amount: '1' } };
 const HOLD = 'pay:hold';
-const REPLAY = new Page(`${RESTORE}#2-reconcile`).next('ssh');
+const REPLAY = new Page(`${RESTORE}#reconcile-with-bundles`).next('ssh');
 const UNRECONCILED = /no partition was resumed: partition 1 is not reconciled.*ledgerline resume --force/s;
 const released = (await releasedDeploy(LAST_RELEASE)) as Deploy;
 /** The payment that only the two lost disks had. */
@@ -81,7 +81,7 @@ async function checkReleasedInit(name: 'site' | 'drill'): Promise<void> {
 
 async function stopSite(): Promise<void> {
   await onEach('sudo rm -rf /var/lib/ledgerline.old');
-  await shell.run(new Page(RESTORE).next('for host'));
+  await shell.run(new Page(`${RESTORE}#stop-with-bundles`).next('for host'));
 }
 
 /** Sends a request of the scoped service to the gateway of the pause. Returns whether it was a duplicate. */
@@ -191,7 +191,7 @@ step('the site fails with a capture, a decline and payments that are not archive
 });
 
 step('a paused restore refuses new traffic, also after another installation, and its mirror lists the loss', async () => {
-  const keys = yamlIn(RESTORE);
+  const keys = yamlIn(`${RESTORE}#configure-with-bundles`);
   const restore = { ...keys.restore, from: 's3://ledgerline/production-b' };
   edit({ ...keys, restore: { ...restore, reconciled: true } });
   await assert.rejects(apply('restore.sh'), /this restore has not begun/);
@@ -239,7 +239,7 @@ step('one command replays the surviving disk, and the service resubmits what no 
 });
 
 step('after reconciliation, the bundles resume the cluster with every cent right', async () => {
-  const [init = '', loop = ''] = commandsIn(readPage(`${RESTORE}#3-resume`));
+  const [init = '', loop = ''] = commandsIn(readPage(`${RESTORE}#resume-with-bundles`));
   await shell.run(init);
   await onAll(loop);
   await assert.rejects(resubmit('pay:late', PAYMENT), /fetch failed/);

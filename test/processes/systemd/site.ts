@@ -48,7 +48,7 @@ import {
   writeCredentials,
 } from './workstation.ts';
 
-const ABANDON = 'docs/reference/restore.md#abandon-a-restore';
+const ABANDON = 'docs/operating/restore.md#abandon-with-bundles';
 const MEMBERS = 'docs/operating/maintenance.md#with-bundles';
 
 const feeds = await offerFeeds();
@@ -180,8 +180,8 @@ step('every service returns after a power cut of all machines', async () => {
 
 step('old data does not serve after a restore, until the restore is abandoned', async () => {
   const { archive } = site;
-  await shell.run(new Page(RESTORE).next('for host'));
-  edit({ restore: yamlIn(RESTORE).restore, archive: { ...Object(archive), url: 's3://ledgerline/abandoned' } });
+  await shell.run(new Page(`${RESTORE}#stop-with-bundles`).next('for host'));
+  edit({ restore: yamlIn(`${RESTORE}#configure-with-bundles`).restore, archive: { ...Object(archive), url: 's3://ledgerline/abandoned' } });
   await apply('restore.sh');
   await shell.repeat('. site/operator.env; ledgerline status | grep "lag 0 ms"');
   await onEach('sudo systemctl stop ledgerline && sudo rm -r /var/lib/ledgerline && sudo mv /var/lib/ledgerline{.old,}');
@@ -191,7 +191,7 @@ step('old data does not serve after a restore, until the restore is abandoned', 
       --url ledgerline://${host}:7401 --timeout 3s 2>&1 | grep 'a restore has replaced this cluster'`);
   await onEach('sudo systemctl stop ledgerline');
   edit({ archive, restore: undefined });
-  const [init = '', loop = ''] = commandsIn(readPage(ABANDON)).slice(-2);
+  const [init = '', loop = ''] = commandsIn(readPage(ABANDON));
   await shell.run(init);
   await onAll(loop);
   await checkPaidOnce();
@@ -203,9 +203,9 @@ step('the cluster is restored after a lost majority', async () => {
   await shell.repeat('. site/operator.env; ledgerline transfer-leader --to n1');
   await underPayments(() => sleep(1_000));
   for (const host of ['n2', 'n3']) await loseDisk(host);
-  const page = new Page(`${RESTORE}#1-restore`);
+  const page = new Page(RESTORE, { variant: 'with bundles', before: '## 5. Reconcile' });
   await shell.run(page.next('for host'));
-  const keys = yamlIn(RESTORE);
+  const keys = yamlIn(`${RESTORE}#configure-with-bundles`);
   edit(keys);
   await shell.run(page.next('ledgerline deploy init'));
   await assert.rejects(apply(), /could start an empty ledger/);
@@ -217,7 +217,7 @@ step('the cluster is restored after a lost majority', async () => {
   await shell.run('ssh n1 systemctl is-active ledgerline-gateway ledgerline-feed@orders', { exit: 3 });
   await shell.run('ssh n1 cp -r n1 stale');
   // One directory of three cannot prove that nothing else is missing.
-  await shell.run(new Page(`${RESTORE}#2-reconcile`).next('ssh'), { exit: 9 });
+  await shell.run(new Page(`${RESTORE}#reconcile-with-bundles`).next('ssh'), { exit: 9 });
   edit({ restore: { ...keys.restore, reconciled: true } });
   await apply();
   await checkPaidOnce();
@@ -238,7 +238,7 @@ step('after the loss of all disks, only a restore of the latest archive starts a
   for (const host of HOSTS) await loseDisk(host);
   assert.match((await shell.run('ssh n1 sudo systemctl start ledgerline', { exit: 1 })).err, /Assertion failed/);
   assert.match((await shell.run('ssh n1 sudo sh stale/restore.sh left', { exit: 2 })).err, /already holds a ledger/);
-  const { archive } = yamlIn(RESTORE);
+  const { archive } = yamlIn(`${RESTORE}#configure-with-bundles`);
   const restore = { from: archive.url, fenced: true };
   edit({ hosts: HOSTS, removed: [], archive: { ...archive, url: 's3://ledgerline/production-3' }, restore });
   await apply('restore.sh');

@@ -24,7 +24,7 @@ export const RIG = `bash '${resolve('test/rigs/systemd.sh')}'`;
 export const WORKSTATION = '10.95.0.1';
 export const HOSTS = ['n1', 'n2', 'n3'];
 export const INSTALL = 'docs/operating/first-install.md';
-export const RESTORE = 'docs/operating/bundle-restore.md';
+export const RESTORE = 'docs/operating/restore.md';
 
 const cleanups = new Cleanups();
 export const directory = await temporaryDirectory(cleanups);

@@ -10,8 +10,8 @@ import { LAST_RELEASE, releasedVersion } from '../../support/released.ts';
 import { environmentOf, find, type Manifest, render } from './chart-rendering.ts';
 
 const image = { repository: 'ledgerline' };
-const { archive, restore } = yamlIn('docs/operating/kubernetes-restore.md#install-a-new-release');
-const drill = yamlIn('docs/operating/kubernetes-restore.md#drills');
+const { archive, restore } = yamlIn('docs/operating/restore.md#configure-with-helm');
+const drill = yamlIn('docs/operating/restore.md#a-drill-with-helm');
 const feed = { databaseSecret: 'books', rewind: true };
 const feeds = {
   mirrors: { books: feed, plain: { databaseSecret: 'plain' } },
