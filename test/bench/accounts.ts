@@ -8,7 +8,7 @@ import type { Ledgerline } from '@ledgerline/client';
 import { DevCluster } from '../../cmd/testkit/dev-cluster.ts';
 import { SNAPSHOT_GRACE_MS } from '../../consensus/vocabulary/limits.ts';
 import { WRITING_SUFFIX } from '../../log/snapshots/snapshot-format.ts';
-import { callWhile, connect, everyNodeCaughtUp, type Result, whole } from './measure.ts';
+import { callWhile, connect, everyNodeCaughtUp, openMany, type Result, whole } from './measure.ts';
 
 const CALLS_IN_FLIGHT = 4;
 const ITEMS_PER_CALL = 1000;
@@ -51,7 +51,7 @@ class Scenario {
   async run(): Promise<Result[]> {
     const ledger = this.#ledger;
     await ledger.accounts().open({ id: 'bank', asset: 'EUR/2', min: null });
-    await this.#phase(`opening ${whole(this.#count)} accounts`, () => this.#openAll());
+    await this.#phase(`opening ${whole(this.#count)} accounts`, () => openMany(ledger.accounts(), this.#count, idOf));
     await this.#phase('transfers', () => this.#transferBatch(TRANSFERS));
     await this.#phase('finishing periodic snapshots', () => this.#noSnapshotInProgress());
     const transfersBefore = this.#transfers;
@@ -92,13 +92,6 @@ class Scenario {
     const goal = `${secondsMax === undefined ? '' : `${secondsMax} s, `}2 GiB, no election`;
     const isInTime = secondsMax === undefined || seconds <= secondsMax;
     this.#results.push({ what, measured, goal, isMet: isInTime && peakMiB <= MEMORY_MIB_MAX && elections === 0 });
-  }
-
-  #openAll(): Promise<void> {
-    let next = 0;
-    const account = () => ({ id: idOf(next++), asset: 'EUR/2' });
-    const call = () => this.#ledger.accounts().open(Array.from({ length: Math.min(ITEMS_PER_CALL, this.#count - next) }, account));
-    return callWhile({ outstanding: CALLS_IN_FLIGHT, condition: () => next < this.#count, call });
   }
 
   /** Credits random accounts, so that a snapshot has to save as many rows as possible. */

@@ -4,7 +4,7 @@ import { execFile } from 'node:child_process';
 import { createHistogram, type RecordableHistogram } from 'node:perf_hooks';
 import { setTimeout as delay } from 'node:timers/promises';
 import { promisify } from 'node:util';
-import { Ledgerline, LedgerlineError, type TransactionInput } from '@ledgerline/client';
+import { type Accounts, Ledgerline, LedgerlineError, type TransactionInput } from '@ledgerline/client';
 import { tableText } from '../../cmd/shared/table.ts';
 import { DevCluster, type DevClusterOptions } from '../../cmd/testkit/dev-cluster.ts';
 import { cpuTimesOf } from '../support/process-times.ts';
@@ -99,6 +99,14 @@ export async function callWhile<T>({ outstanding, condition, call, onResult }: L
   await Promise.all(Array.from({ length: outstanding }, caller));
 }
 
+/** Opens `count` accounts in EUR/2, as fast as possible. */
+export function openMany(accounts: Accounts, count: number, idOf: (number: number) => string): Promise<void> {
+  let next = 0;
+  const account = () => ({ id: idOf(next++), asset: 'EUR/2' });
+  const call = () => accounts.open(Array.from({ length: Math.min(1000, count - next) }, account));
+  return callWhile({ outstanding: 4, condition: () => next < count, call });
+}
+
 interface ClosedLoop extends Pick<Load, 'outstanding' | 'seconds'> {
   /** Resolves to whether the call was acknowledged. `caller` is counted from 0. */
   readonly call: (caller: number) => Promise<boolean>;
@@ -191,8 +199,8 @@ export function connect(url: string): Promise<Ledgerline> {
 }
 
 /** Resolves as soon as a cluster that is starting answers a linearizable read. */
-export async function connectWhenServing(url: string): Promise<Ledgerline> {
-  const ledger = await persist(() => Ledgerline.connect(url, { deadlineMs: ATTEMPT_MS, defaultDeadlineMs: DEADLINE_MS }));
+export async function connectWhenServing(url: string, sdk = Ledgerline): Promise<Ledgerline> {
+  const ledger = await persist(() => sdk.connect(url, { deadlineMs: ATTEMPT_MS, defaultDeadlineMs: DEADLINE_MS }));
   await persist(() => ledger.committedOffset({ deadlineMs: ATTEMPT_MS }));
   return ledger;
 }

@@ -98,14 +98,14 @@ export class Driver {
 
   /** Makes `count` calls, one at a time. The next round reports their failures, and checks their effects. */
   async warmUp(load: Load, count: number): Promise<void> {
-    const call = this.#callOf(load, 0);
+    const call = this.callOf(load, 0);
     for (let made = 0; made < count; made++) await call();
   }
 
   /** Makes at least `count` payments. The next round reports their failures, and checks their effects. */
   async fill(load: Load, count: number): Promise<void> {
     const end = this.#keys + count;
-    const pay = this.#callOf(load, FILL_SEED);
+    const pay = this.callOf(load, FILL_SEED);
     // The calls of a closed client fail without I/O, and would block the event loop until the end.
     const call = () => pay().then(() => setImmediate());
     await callWhile({ outstanding: load.inFlight, condition: () => this.#keys < end, call });
@@ -113,7 +113,7 @@ export class Driver {
 
   /** Makes calls at random times, and returns their latency in microseconds. The caller checks their effects. */
   atRate(load: Load, rate: Rate): Promise<Histogram> {
-    return randomArrivals(this.#callOf(load, this.#keys), rate);
+    return randomArrivals(this.callOf(load, this.#keys), rate);
   }
 
   /** The same seed gives every system the same payments. */
@@ -126,7 +126,7 @@ export class Driver {
   /** As `round`, but the caller must call `checkBalances` after its last round. */
   async uncheckedRound(load: Load, timing: RoundTiming, seed: number): Promise<Round> {
     const endRound = this.system.startRound?.();
-    const measured = await measureCalls(this.#callOf(load, seed), this.system.pids, { ...timing, inFlight: load.inFlight });
+    const measured = await measureCalls(this.callOf(load, seed), this.system.pids, { ...timing, inFlight: load.inFlight });
     endRound?.();
     return { ...measured, failed: await this.resolveFailed() };
   }
@@ -144,7 +144,8 @@ export class Driver {
     assert.deepEqual(await this.system.balances(), this.#expected, message);
   }
 
-  #callOf({ workload, listLength, receipts = true }: Load, seed: number): () => Promise<number> {
+  /** The call resolves to the number of its acknowledged payments. The caller checks their effects. */
+  callOf({ workload, listLength, receipts = true }: Load, seed: number): () => Promise<number> {
     const { system } = this;
     const pick = picker(seed, system.accounts);
     const legsOf = WORKLOADS[workload];

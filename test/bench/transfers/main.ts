@@ -6,6 +6,7 @@ import { Cleanups } from '../../support/processes.ts';
 import { Findings } from '../findings.ts';
 import { figure, markdownTable } from '../markdown-table.ts';
 import { median, whole } from '../measure.ts';
+import { type Ratio, ratioOf } from '../ratios.ts';
 import { machineText } from '../server-usage.ts';
 import type { Timing } from '../steady-state.ts';
 import type { Driver, Load, Round } from './driver.ts';
@@ -87,18 +88,17 @@ function peaksTable(comparisons: readonly Comparison[]): string {
   return markdownTable([['workload', 'in flight', 'Ledgerline', 'PostgreSQL', 'p99, ms', 'servers, µs', 'client, µs'], ...rows]);
 }
 
-/** Each ratio is taken within one round, so a slow change of the machine's speed cancels out. */
-function ratiosOf({ own, baseline }: Comparison): number[] {
-  return own.rounds.map(({ perSecond }, at) => perSecond / (baseline.rounds[at] as Round).perSecond);
+function rateRatio({ own, baseline }: Comparison): Ratio {
+  const ratesOf = ({ rounds }: Cell) => rounds.map(({ perSecond }) => perSecond);
+  return ratioOf({ own: ratesOf(own), other: ratesOf(baseline) });
 }
 
 function featuresTable(comparisons: readonly Comparison[]): string {
   const rows = comparisons.map((comparison) => {
     const { row, own, baseline } = comparison;
-    const ratios = ratiosOf(comparison);
-    const range = `${figure(Math.min(...ratios))} to ${figure(Math.max(...ratios))}`;
+    const ratio = rateRatio(comparison);
     const both = (field: keyof Round): string => `${figure(own.median(field))} / ${figure(baseline.median(field))}`;
-    return [row.title, inFlightText(own.load), figure(median(ratios)), range, both('serversMicroseconds'), both('clientMicroseconds')];
+    return [row.title, inFlightText(own.load), figure(ratio.median), ratio.range, both('serversMicroseconds'), both('clientMicroseconds')];
   });
   return markdownTable([['with / without', 'in flight', 'rate', 'single rounds', 'servers, µs', 'client, µs'], ...rows]);
 }
@@ -106,10 +106,9 @@ function featuresTable(comparisons: readonly Comparison[]): string {
 function tigerBeetleTable(comparisons: readonly Comparison[]): string {
   const rows = comparisons.map((comparison) => {
     const cells = [comparison.own, comparison.baseline];
-    const ratios = ratiosOf(comparison);
-    const range = `${figure(Math.min(...ratios))} to ${figure(Math.max(...ratios))}`;
+    const ratio = rateRatio(comparison);
     const cpu = cells.map((cell) => figure(cell.median('serversMicroseconds'))).join(' / ');
-    return [comparison.row.title, ...cells.map((cell) => whole(cell.median('perSecond'))), figure(median(ratios)), range, cpu];
+    return [comparison.row.title, ...cells.map((cell) => whole(cell.median('perSecond'))), figure(ratio.median), ratio.range, cpu];
   });
   return markdownTable([["TigerBeetle's ids", 'Ledgerline', 'TigerBeetle', 'ratio', 'single rounds', 'servers, µs'], ...rows]);
 }
@@ -205,7 +204,7 @@ try {
   await cleanups.run();
   const features: Comparison[] = [];
   for (const { rows, plan } of featureGroups) features.push(...(await compare(cleanups, rows, findings, plan)));
-  for (const feature of features) findings.add(`${feature.row.name}: rate`, median(ratiosOf(feature)), 'ratio');
+  for (const feature of features) findings.add(`${feature.row.name}: rate`, rateRatio(feature).median, 'ratio');
   if (features.length > 0) console.log(`\n${featuresTable(features)}\n`);
   failed += failedCalls([...peaks, ...batches, ...features].flatMap(({ own, baseline }) => [own, baseline]));
   console.log(`Every balance matched the acknowledged payments, and ${failed} calls failed.`);

@@ -1,5 +1,6 @@
 // PostgreSQL in the transfer benchmark: a primary and two standbys, and one call of a stored function for each payment.
 // The function does the same work as Ledgerline: it records the key, refuses an overdraft, and writes statement lines.
+import type { Pool } from 'pg';
 import { TestPostgres } from '../../support/postgres.ts';
 import { type CleanupScope, until } from '../../support/processes.ts';
 import { ACCOUNTS, FUNDS, type Leg, type PaymentSystem } from './workloads.ts';
@@ -45,7 +46,7 @@ begin
 end $$;
 analyze accounts;`;
 
-export async function startPostgres(scope: CleanupScope): Promise<PaymentSystem> {
+export async function startPostgres(scope: CleanupScope): Promise<PaymentSystem & { readonly pool: Pool }> {
   const primary = await TestPostgres.startTuned(scope, ['shared_buffers = 256MB', 'max_wal_size = 4GB', 'synchronous_commit = on']);
   const servers = [primary, await primary.standby(), await primary.standby()];
   const pool = primary.pool({ max: POOL, idleTimeoutMillis: 0 });
@@ -58,6 +59,7 @@ export async function startPostgres(scope: CleanupScope): Promise<PaymentSystem>
   await pool.query(SCHEMA);
   const version = (await pool.query('show server_version')).rows[0].server_version;
   return {
+    pool,
     name: 'PostgreSQL',
     description: `${version}; a primary and two standbys, of which one syncs before each commit; ${POOL} connections by Unix socket`,
     pids: servers.map(({ pid }) => pid),

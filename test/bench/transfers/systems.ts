@@ -13,6 +13,9 @@ import type { IdOrder } from './tigerbeetle.ts';
 
 export const PARTITIONS = 16;
 
+/** The client class of a build. */
+export type Sdk = typeof Ledgerline;
+
 export type SystemName =
   | 'accounts'
   | 'transact'
@@ -49,7 +52,7 @@ export async function startConnected(scope: CleanupScope, options: ClusterOption
 
 interface SystemsOptions {
   /** The client class of another build. */
-  readonly sdk?: typeof Ledgerline;
+  readonly sdk?: Sdk;
   /** The number of accounts of the system `accounts`. Default: `ACCOUNTS`. */
   readonly accounts?: number | undefined;
 }

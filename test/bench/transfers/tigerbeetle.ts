@@ -4,7 +4,16 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { randomFillSync } from 'node:crypto';
 import { join } from 'node:path';
-import { AccountFlags, CreateAccountStatus, CreateTransferStatus, createClient, id, type Transfer, TransferFlags } from 'tigerbeetle-node';
+import {
+  AccountFlags,
+  type Client,
+  CreateAccountStatus,
+  CreateTransferStatus,
+  createClient,
+  id,
+  type Transfer,
+  TransferFlags,
+} from 'tigerbeetle-node';
 import { freePorts } from '../../../cmd/testkit/dev-cluster.ts';
 import { ServerProcess } from '../../support/brokers/broker.ts';
 import { type CleanupScope, temporaryDirectory } from '../../support/processes.ts';
@@ -28,9 +37,9 @@ const ANSWERS: ReadonlyMap<CreateTransferStatus, Answer> = new Map([
 export type IdOrder = 'ascending' | 'random';
 
 /** The id 0 is reserved. */
-const accountId = (account: number): bigint => BigInt(account + 1);
+export const accountId = (account: number): bigint => BigInt(account + 1);
 
-export async function startTigerBeetle(scope: CleanupScope, order: IdOrder): Promise<PaymentSystem> {
+export async function startTigerBeetle(scope: CleanupScope, order: IdOrder): Promise<PaymentSystem & { readonly client: Client }> {
   const program = process.env.TIGERBEETLE_BIN;
   if (!program) throw new Error('these rows need TIGERBEETLE_BIN, the path of a server that is no older than tigerbeetle-node');
   const { addresses, pids } = await startReplicas(scope, program);
@@ -56,6 +65,7 @@ export async function startTigerBeetle(scope: CleanupScope, order: IdOrder): Pro
   const idsByKey = new Map<string, readonly bigint[]>();
   const version = execFileSync(program, ['version'], { encoding: 'utf8' }).replace('TigerBeetle', '').trim();
   return {
+    client,
     name: `TigerBeetle, ${order} ids`,
     description: `${version}; ${REPLICAS} replicas, each with ${GRID_CACHE} of grid cache; one client, without TLS`,
     pids,
@@ -108,7 +118,7 @@ function accountOf(account: number) {
 }
 
 /** Returns the position of the first leg, whose result is that of the payment. */
-function appendPayment(transfers: Transfer[], legs: readonly Leg[], newId: () => bigint): number {
+export function appendPayment(transfers: Transfer[], legs: readonly Leg[], newId: () => bigint): number {
   // A literal without a spread keeps the cost of the client low.
   for (const [at, [from, to, amount]] of legs.entries())
     transfers.push({
@@ -139,7 +149,10 @@ function randomIds(): () => bigint {
   };
 }
 
-async function inRequests<Event, Result>(events: readonly Event[], request: (part: Event[]) => Promise<Result[]>): Promise<Result[]> {
+export async function inRequests<Event, Result>(
+  events: readonly Event[],
+  request: (part: Event[]) => Promise<Result[]>,
+): Promise<Result[]> {
   const results: Result[] = [];
   for (let at = 0; at < events.length; at += REQUEST_EVENTS_MAX)
     results.push(...(await request(events.slice(at, at + REQUEST_EVENTS_MAX))));

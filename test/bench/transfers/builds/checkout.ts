@@ -5,6 +5,8 @@ import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { mkdir, mkdtemp, readdir, rename, rm, symlink } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import type { Sdk } from '../systems.ts';
 
 /** `against` is a commit, or the path of a built checkout. Returns an absolute path. */
 export async function builtCheckout(against: string): Promise<string> {
@@ -25,6 +27,15 @@ export async function builtCheckout(against: string): Promise<string> {
   } finally {
     await rm(work, { recursive: true, force: true });
   }
+}
+
+/** Imports a module of a checkout's SDK, such as `index.js`. */
+export function sdkModule<Module>(checkout: string, path: string): Promise<Module> {
+  return import(pathToFileURL(join(checkout, 'client-sdk', 'dist', 'src', path)).href);
+}
+
+export async function sdkOf(checkout: string): Promise<Sdk> {
+  return (await sdkModule<{ readonly Ledgerline: Sdk }>(checkout, 'index.js')).Ledgerline;
 }
 
 function commitOf(name: string): string {

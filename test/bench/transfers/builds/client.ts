@@ -1,16 +1,16 @@
 // The client process of one build in one row. It starts the servers of the build in its working directory, and then
-// replies to each command of main.ts. Separate processes keep the two SDKs from sharing a heap or compiled code.
-import { on } from 'node:events';
+// replies to each command of main.ts.
 import { existsSync } from 'node:fs';
 import { rename } from 'node:fs/promises';
 import { join } from 'node:path';
-import { pathToFileURL } from 'node:url';
-import { Cleanups, until } from '../../../support/processes.ts';
+import { type Cleanups, until } from '../../../support/processes.ts';
+import { serveCommands } from '../../client-process.ts';
 import { rssMiB } from '../../measure.ts';
 import { cpuMicroseconds, untilIdle } from '../../server-usage.ts';
 import { Driver, measureCalls, type Round, type RoundTiming } from '../driver.ts';
 import { withoutReceipts } from '../ledgerline.ts';
 import { Systems } from '../systems.ts';
+import { sdkOf } from './checkout.ts';
 import { mixedRounds } from './mixed.ts';
 import { statementCall, tailCall } from './reads.ts';
 import type { BuildRow } from './rows.ts';
@@ -49,9 +49,7 @@ interface Prepared {
 }
 
 async function prepare(scope: Cleanups, { row, label, sdkCheckout }: Setup): Promise<Prepared> {
-  const entry = pathToFileURL(join(sdkCheckout, 'client-sdk', 'dist', 'src', 'index.js')).href;
-  const { Ledgerline: sdk } = (await import(entry)) as typeof import('@ledgerline/client');
-  const systems = new Systems(scope, { sdk, accounts: row.accounts });
+  const systems = new Systems(scope, { sdk: await sdkOf(sdkCheckout), accounts: row.accounts });
   let driver = await systems.driver(row.system);
   const { system } = driver;
   if (row.load.receipts === false && row.load.listLength === undefined) {
@@ -89,33 +87,21 @@ function startProfiles(servers: readonly number[], directory: string, prefix: st
   };
 }
 
-async function serve(scope: Cleanups, setup: Setup): Promise<void> {
+await serveCommands(async (scope, setup: Setup) => {
   const { driver, round } = await prepare(scope, setup);
   const { pids } = driver.system;
-  const commands = on(process, 'message') as AsyncIterable<[Command]>;
   let stopProfiles: (() => Promise<void>) | undefined;
-  process.send?.({});
-  for await (const [command] of commands) {
-    if (command.kind === 'finish') break;
-    if (command.kind === 'profile' && setup.profiles !== undefined)
-      stopProfiles = startProfiles(pids, setup.profiles, `${setup.row.name}-${setup.label}`);
-    process.send?.(command.kind === 'round' ? await round(command.timing, command.seed) : {});
-  }
-  const residentMiB = (await Promise.all(pids.slice(0, NODES).map(rssMiB))).reduce((sum, one) => sum + one, 0);
-  await stopProfiles?.();
-  const failed = await driver.resolveFailed();
-  await driver.checkBalances();
-  process.send?.({ residentMiB, failed } satisfies Final);
-}
-
-const cleanups = new Cleanups();
-let stopping: Promise<void> | undefined;
-const stop = (): void => {
-  stopping ??= cleanups.run().finally(() => process.exit());
-};
-for (const event of ['disconnect', 'SIGINT', 'SIGTERM'] as const) process.on(event, stop);
-await serve(cleanups, JSON.parse(process.argv[2] ?? '') as Setup).catch((error: unknown) => {
-  if (stopping === undefined) console.error(error);
-  process.exitCode = 1;
-  stop();
+  const finish = async (): Promise<Final> => {
+    const residentMiB = (await Promise.all(pids.slice(0, NODES).map(rssMiB))).reduce((sum, one) => sum + one, 0);
+    await stopProfiles?.();
+    const failed = await driver.resolveFailed();
+    await driver.checkBalances();
+    return { residentMiB, failed };
+  };
+  return async (command: Command) => {
+    if (command.kind === 'round') return round(command.timing, command.seed);
+    if (command.kind === 'finish') return finish();
+    if (setup.profiles !== undefined) stopProfiles = startProfiles(pids, setup.profiles, `${setup.row.name}-${setup.label}`);
+    return {};
+  };
 });

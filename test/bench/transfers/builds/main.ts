@@ -1,10 +1,9 @@
 // `make bench-transfers AGAINST=COMMIT`: runs the same rows on this build and another one, in alternating rounds. Each
 // build has its own nodes, gateway, SDK and client process. A wrong balance or a failed call makes it exit with 1.
-import { type ChildProcess, fork } from 'node:child_process';
-import { once } from 'node:events';
 import { mkdir } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
+import { ClientProcess } from '../../client-process.ts';
 import { Findings } from '../../findings.ts';
 import { markdownTable } from '../../markdown-table.ts';
 import { whole } from '../../measure.ts';
@@ -58,48 +57,30 @@ class Side {
   residentMiB = 0;
   /** Includes the warm-up. */
   failed = 0;
-  readonly #child: ChildProcess;
-  readonly #exited: Promise<unknown>;
-  readonly #name: string;
+  readonly client: ClientProcess<Command>;
 
   constructor(checkout: string, setup: Setup) {
     const profiler = new URL(`profiler.js?directory=${encodeURIComponent(PROFILES ?? '')}`, import.meta.url);
     const env = PROFILES === undefined ? {} : { NODE_OPTIONS: `${process.env.NODE_OPTIONS ?? ''} --import ${profiler}` };
-    this.#child = fork(new URL('client.js', import.meta.url), [JSON.stringify(setup)], {
-      cwd: checkout,
-      env: { ...process.env, ...env },
-      stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
-    });
-    this.#exited = once(this.#child, 'exit');
-    this.#name = `${setup.row.name}: the client of the ${setup.label} build`;
-  }
-
-  /** Without a command, waits until the client is ready. Throws if it exits. */
-  async request(command?: Command): Promise<unknown> {
-    // A send fails only if the process has exited.
-    if (command !== undefined) this.#child.send(command, () => undefined);
-    const reply = await Promise.race([once(this.#child, 'message'), this.#exited.then(() => undefined)]);
-    if (reply === undefined) throw new Error(`${this.#name} exited`);
-    return reply[0];
+    const name = `${setup.row.name}: the client of the ${setup.label} build`;
+    this.client = new ClientProcess(new URL('client.js', import.meta.url), { name, setup, cwd: checkout, env: { ...process.env, ...env } });
   }
 
   async round(timing: RoundTiming, seed: number): Promise<Round> {
-    const round = (await this.request({ kind: 'round', timing: { ...timing, settleMsMax: SETTLE_MS_MAX }, seed })) as Round;
+    const round = (await this.client.request({ kind: 'round', timing: { ...timing, settleMsMax: SETTLE_MS_MAX }, seed })) as Round;
     this.failed += round.failed;
     return round;
   }
 
   /** Checks every balance. */
   async finish(): Promise<void> {
-    const { residentMiB, failed } = (await this.request({ kind: 'finish' })) as Final;
+    const { residentMiB, failed } = (await this.client.request({ kind: 'finish' })) as Final;
     this.residentMiB = residentMiB;
     this.failed += failed;
   }
 
-  /** The client stops its servers and removes their files. */
-  async [Symbol.asyncDispose](): Promise<void> {
-    this.#child.kill('SIGTERM');
-    await this.#exited;
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.client[Symbol.asyncDispose]();
   }
 }
 
@@ -115,10 +96,10 @@ async function compare(row: BuildRow, checkout: string): Promise<Record<'own' | 
   await using own = new Side(process.cwd(), { ...setup, label: 'own', sdkCheckout: row.hasOtherSdk ? checkout : process.cwd() });
   await using other = new Side(checkout, { ...setup, label: 'other', sdkCheckout: checkout });
   const onBoth = (step: (side: Side) => Promise<unknown>) => Promise.all([own, other].map(step));
-  await onBoth((side) => side.request());
+  await onBoth((side) => side.client.ready);
   if (row.measures !== 'memory') {
     await onBoth((side) => side.round({ leadInSeconds: 0, seconds: SCALE * row.warmUpSeconds }, 0));
-    await onBoth((side) => side.request({ kind: 'profile' }));
+    await onBoth((side) => side.client.request({ kind: 'profile' }));
     const timing = { leadInSeconds: SCALE * LEAD_IN_SECONDS, seconds: SCALE * row.seconds };
     for (let round = 1; round <= ROUNDS; round++) {
       for (const side of round % 2 === 0 ? [own, other] : [other, own]) side.rounds.push(await side.round(timing, round));

@@ -2,6 +2,7 @@
 import type { Findings } from '../../findings.ts';
 import { figure } from '../../markdown-table.ts';
 import { median, whole } from '../../measure.ts';
+import { ratioOf } from '../../ratios.ts';
 import type { Round } from '../driver.ts';
 
 const COSTS = [
@@ -27,10 +28,7 @@ export interface Measured {
   readonly residentMiB: number;
 }
 
-/**
- * Each ratio compares two adjacent rounds, so a slow change of the machine's speed cancels out. A row without rounds
- * has the ratio of the resident memory.
- */
+/** A row without rounds has the ratio of the resident memory. */
 export function summarize(name: string, { own, other }: Readonly<Record<'own' | 'other', Measured>>, findings: Findings): string[] {
   const both = (what: string, unit: string, of: (side: Measured) => number): number[] => {
     findings.add(`${name}: ${what}, own build`, of(own), unit);
@@ -41,18 +39,19 @@ export function summarize(name: string, { own, other }: Readonly<Record<'own' | 
   const memory = both('resident memory', 'MiB', (side) => side.residentMiB)
     .map(whole)
     .join(' / ');
-  const ratiosOf = (field: keyof Round) => own.rounds.map((round, at) => round[field] / (other.rounds[at] as Round)[field]);
-  const ratios = ratiosOf('perSecond');
-  const ratio = ratios.length === 0 ? own.residentMiB / other.residentMiB : median(ratios);
+  const compare = (field: keyof Round) =>
+    ratioOf({ own: own.rounds.map((round) => round[field]), other: other.rounds.map((round) => round[field]) });
+  const rates = compare('perSecond');
+  const ratio = own.rounds.length === 0 ? own.residentMiB / other.residentMiB : rates.median;
   findings.add(name, ratio, 'ratio');
-  if (ratios.length === 0) return [name, '-', '-', ratio.toFixed(2), '-', ...COSTS.map(() => '-'), memory];
+  if (own.rounds.length === 0) return [name, '-', '-', ratio.toFixed(2), '-', ...COSTS.map(() => '-'), memory];
   return [
     name,
     ...both('rate', '1/s', medianOf('perSecond')).map(whole),
     ratio.toFixed(2),
-    `${Math.min(...ratios).toFixed(2)} to ${Math.max(...ratios).toFixed(2)}`,
+    rates.range,
     ...COSTS.map(({ field, what, unit }) => {
-      const costRatio = median(ratiosOf(field));
+      const costRatio = compare(field).median;
       findings.add(`${name}: ${what}`, costRatio, 'ratio');
       return `${both(what, unit, medianOf(field)).map(figure).join(' / ')} (${costRatio.toFixed(2)})`;
     }),
