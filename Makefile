@@ -30,7 +30,7 @@ LONG_FORMS := sim model planted-bugs exhaustive crash-states bit-sweep power-cut
   sim-daily shrink model exhaustive crash-states bit-sweep kill-test kill-points-test chaos-run power-cuts view-test \
   soak replacement-test upgrade-test bad-clients-test console-test archive-test package-test kubernetes-test \
   planted-bugs chaos-planted-bugs chaos-service bench bench-peers bench-transfers bench-archive bench-growth \
-  bench-clients bench-log bench-storage bench-webhook bench-budgets \
+  bench-clients bench-log bench-storage bench-webhook bench-budgets bench-jobs \
   bench-publish bench-mirror bench-aged bench-refunds bench-reconcile bench-overload release compose-test systemd-test upgrade-keys-test
 
 ### First steps
@@ -305,6 +305,15 @@ bench-transfers: build
 	@$(NODE) build/test/bench/transfers/$(if $(AGAINST),builds/main.js $(AGAINST_FLAGS),main.js) $(if $(QUICK),--quick) $(if $(SHORT),--short) $(if $(ONLY),--only '$(ONLY)') $(if $(JSON),--json '$(JSON)')
 AGAINST_FLAGS = --against '$(AGAINST)' $(if $(ROUNDS),--rounds $(ROUNDS)) $(if $(ACCOUNTS),--accounts $(ACCOUNTS)) \
   $(if $(TRANSFERS),--transfers $(TRANSFERS)) $(if $(PROFILE),--profile '$(PROFILE)')
+
+## Reads, transact and file jobs, beside PostgreSQL and TigerBeetle. SHORT=1 is a smoke test
+## ONLY is a list of rows or their prefixes: balance, lookup, tag, statement, http, transact,
+## start-sdk, view-backlog, beside-bulk, large-export, large-resend, large-open, first-listing
+## AGAINST=COMMIT, or the path of a built checkout, adds another build. ROUNDS=N applies to all rows
+## LARGE=100000 sizes the rows large, and ACCOUNTS=1000000 first-listing. JSON=FILE saves the results
+## TIGERBEETLE_BIN names a server, which needs 9 GiB of memory. PEERS=0 omits both other systems
+bench-jobs: build
+	@$(NODE) build/test/bench/jobs/main.js $(if $(SHORT),--short) $(if $(ONLY),--only '$(ONLY)') $(if $(AGAINST),--against '$(AGAINST)') $(if $(ROUNDS),--rounds $(ROUNDS)) $(if $(LARGE),--large $(LARGE)) $(if $(ACCOUNTS),--accounts $(ACCOUNTS)) $(if $(filter 0,$(PEERS)),--without-peers) $(if $(JSON),--json '$(JSON)')
 
 ## Transfers with and without an archive on SeaweedFS, and the archive lag
 ## FILE=1 archives to a directory instead. SHORT=1 is a smoke test

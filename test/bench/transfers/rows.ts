@@ -92,7 +92,6 @@ export const ROWS: readonly Row[] = [
   row('accounts', 'checkout', { workload: 'checkout, three legs', inFlight: 64 }),
   row('accounts', 'checkout', { workload: 'checkout, three legs', inFlight: 1024 }),
   row('annotated', 'annotated', { workload: 'checkout, three legs', inFlight: 1024 }),
-  row('transact', 'transact-pairs', { workload: 'random pairs', inFlight: 1024 }),
   row('transact', 'transact-merchant', { workload: 'one merchant', inFlight: 1024 }),
   row('http', 'http', HTTP_PAIRS),
   listRow({

@@ -133,8 +133,8 @@ test('two builds are compared by the median of the ratios of their rounds', () =
 
 test('rows are selected by name or prefix, and an unknown name is refused', () => {
   assert.deepEqual(
-    selectRows(ROWS, 'transact,pairs-1').map(({ name }) => name),
-    ['pairs-1', 'transact-pairs-1024', 'transact-merchant-1024'],
+    selectRows(ROWS, 'treasury,pairs-1').map(({ name }) => name),
+    ['pairs-1', 'treasury-64', 'treasury-1024'],
   );
   assert.equal(selectRows(ROWS, SIZING_ROWS).length, 15);
   assert.throws(() => selectRows(ROWS, 'pair'), /no row matches 'pair'; the rows are .*pairs-1, /);

@@ -46,7 +46,6 @@ export const BUILD_ROWS: readonly BuildRow[] = [
   { ...CALLS, name: 'mixed-writers', load: PAIRS, mix: 'writers', seconds: 2, warmUpSeconds: 5 },
   // V8 needs thousands of entries to optimize the code that runs once for each, and about 7 s for a gateway.
   { ...CALLS, name: 'pairs-1', load: { ...PAIRS, inFlight: 1 }, warmUpSeconds: 20 },
-  { ...CALLS, name: 'transact-pairs-1024', system: 'transact', load: PAIRS },
   { ...CALLS, name: 'transact-merchant-1024', system: 'transact', load: { ...PAIRS, workload: 'one merchant' } },
   { ...CALLS, name: 'http-1', system: 'http', load: { ...PAIRS, inFlight: 1 }, warmUpSeconds: 20 },
   { ...CALLS, name: 'http-256', system: 'http', load: { ...PAIRS, inFlight: HTTP_CONNECTIONS }, warmUpSeconds: 14 },
