@@ -1,6 +1,5 @@
 // The message coverage of the golden scenarios: each message kind must arrive in each role, with an older, the same and
 // a later term. It is computed from the deliveries that the scenarios print. Each impossible case has a reason.
-import { defined } from '../../consensus/vocabulary/assert.ts';
 import type { Message } from '../../consensus/vocabulary/messages.ts';
 import type { Role } from '../../consensus/vocabulary/types.ts';
 import type { Delivery, TermRelation } from './interpreter.ts';
@@ -46,19 +45,13 @@ const IMPOSSIBLE: Readonly<Record<Message['kind'], Impossible>> = {
 const KINDS = Object.keys(IMPOSSIBLE) as Message['kind'][];
 
 export class Coverage {
-  /** For each cell, the scenarios that show it. `#lengths` has the number of messages that each scenario shows. */
-  readonly #shown = new Map<string, Set<string>>();
+  readonly #shown = new Set<string>();
   readonly #seen = new Set<string>();
-  readonly #lengths = new Map<string, number>();
 
-  /** Records a delivery in the scenario `name`. */
-  note(name: string, { kind, role, relation, isShown }: Delivery): void {
+  note({ kind, role, relation, isShown }: Delivery): void {
     const cell = cellOf(kind, role, relation);
     this.#seen.add(cell);
-    if (!isShown) return;
-    this.#lengths.set(name, (this.#lengths.get(name) ?? 0) + 1);
-    const plays = this.#shown.get(cell) ?? new Set();
-    this.#shown.set(cell, plays.add(name));
+    if (isShown) this.#shown.add(cell);
   }
 
   /** The possible cells that no scenario shows. */
@@ -73,36 +66,6 @@ export class Coverage {
     return allCells()
       .filter(({ cell, why }) => why !== undefined && this.#seen.has(cell))
       .map(({ cell }) => cell);
-  }
-
-  /** An aligned Markdown table with one row per message and role, followed by the reasons for the impossible cells. */
-  table(): string {
-    const reasons = [...new Set(allCells().flatMap(({ why }) => why ?? []))];
-    const head = ['message', 'recipient', 'older term', 'same term', 'later term'];
-    const rows = KINDS.flatMap((kind) =>
-      ROLES.map((role) => [
-        `[${kind}](message-${kind}.txt)`,
-        role,
-        ...RELATIONS.map((relation) => {
-          const why = unfitReason(kind, role, relation);
-          return why === undefined ? this.#shownIn(kind, cellOf(kind, role, relation)) : `no (${reasons.indexOf(why) + 1})`;
-        }),
-      ]),
-    );
-    const widths = head.map((title, column) => Math.max(title.length, ...rows.map((row) => (row[column] ?? '').length)));
-    const line = (row: readonly string[]) =>
-      `| ${row.map((text, column) => text.padEnd(defined(widths[column], 'a width'))).join(' | ')} |`;
-    const table = [line(head), `| ${widths.map((width) => '-'.repeat(width)).join(' | ')} |`, ...rows.map(line)];
-    return `${[...table, '', ...reasons.map((why, at) => `${at + 1}. ${why}`)].join('\n')}\n`;
-  }
-
-  /** `yes` if the scenario for this message kind shows the cell, and otherwise a link to the shortest one that does. */
-  #shownIn(kind: Message['kind'], cell: string): string {
-    const plays = [...(this.#shown.get(cell) ?? [])];
-    if (plays.includes(`message-${kind}.txt`)) return 'yes';
-    const length = (name: string) => this.#lengths.get(name) ?? 0;
-    const [best] = plays.sort((one, other) => length(one) - length(other) || (one < other ? -1 : 1));
-    return best === undefined ? 'GAP' : `[${best.replace(/\.txt$/, '')}](${best})`;
   }
 }
 

@@ -1,14 +1,12 @@
 // Runs every scenario in this folder of the source tree, compares the cores' output with the recorded one, and checks
-// the message coverage. `UPDATE_GOLDEN=1` rewrites the scenarios and the table in README.md. Review that diff like
-// code.
+// the message coverage. `UPDATE_GOLDEN=1` rewrites the scenarios. Review that diff like code.
 import { deepStrictEqual, match, strictEqual } from 'node:assert/strict';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { Coverage } from './coverage.ts';
 import { PLAYS, playNames, readPlay, runPlay } from './play.ts';
 
-const TABLE_BEGINS = '<!-- table -->\n';
 const isUpdating = process.env.UPDATE_GOLDEN === '1';
 const coverage = new Coverage();
 
@@ -16,7 +14,7 @@ for (const name of playNames()) {
   test(`golden: ${name}`, () => {
     const script = readPlay(name);
     const { text, deliveries } = runPlay(script);
-    for (const delivery of deliveries) coverage.note(name, delivery);
+    for (const delivery of deliveries) coverage.note(delivery);
     if (isUpdating) writeFileSync(join(PLAYS, name), text);
     else strictEqual(text, script);
   });
@@ -25,15 +23,15 @@ for (const name of playNames()) {
 test('golden: a missing or only implicit delivery is a gap, and an impossible one is a contradiction', () => {
   const few = new Coverage();
   const all = few.gaps().length;
-  few.note('a.txt', { kind: 'append', role: 'follower', relation: 'equal', isShown: true });
-  few.note('a.txt', { kind: 'append', role: 'follower', relation: 'later', isShown: false });
+  few.note({ kind: 'append', role: 'follower', relation: 'equal', isShown: true });
+  few.note({ kind: 'append', role: 'follower', relation: 'later', isShown: false });
   strictEqual(few.gaps().length, all - 1);
   deepStrictEqual(
     few.gaps().filter((cell) => cell.startsWith('append at a follower')),
     ['append at a follower of older term', 'append at a follower of later term'],
   );
   deepStrictEqual(few.contradictions(), []);
-  few.note('a.txt', { kind: 'append', role: 'leader', relation: 'equal', isShown: false });
+  few.note({ kind: 'append', role: 'leader', relation: 'equal', isShown: false });
   deepStrictEqual(few.contradictions(), ['append at a leader of equal term']);
 });
 
@@ -52,12 +50,4 @@ test('golden: every possible message is delivered in every role, with an older, 
 
 test('golden: no message that is listed as impossible is delivered', () => {
   deepStrictEqual(coverage.contradictions(), []);
-});
-
-test('golden: the coverage table in README.md is up to date', () => {
-  const path = join(PLAYS, 'README.md');
-  const [head = ''] = readFileSync(path, 'utf8').split(TABLE_BEGINS);
-  const expected = `${head}${TABLE_BEGINS}\n${coverage.table()}`;
-  if (isUpdating) writeFileSync(path, expected);
-  else strictEqual(readFileSync(path, 'utf8'), expected);
 });
