@@ -1,4 +1,4 @@
-// Implements `chaosHistory`: appends a service's writes to a history file (docs/reference/chaos-history.md).
+// Implements `chaosHistory`: appends a service's writes to a history file (docs/reference/chaos.md).
 import { randomUUID } from 'node:crypto';
 import { appendFileSync } from 'node:fs';
 import { basename } from 'node:path';

@@ -1,5 +1,5 @@
 // The checker: derives the verdict of a run from its records alone. It trusts neither the SDK nor the nodes, and shares
-// no transaction logic with them. docs/reference/chaos-history.md describes the checks.
+// no transaction logic with them. docs/reference/chaos.md describes the checks.
 import { CommandError } from '../../shared/exit.ts';
 import { isWrite } from '../record/calls.ts';
 import { readLines, readRun } from '../record/read-run.ts';

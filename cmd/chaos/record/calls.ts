@@ -1,4 +1,4 @@
-// The format of `history.ndjson`: one call per line. docs/reference/chaos-history.md specifies it.
+// The format of `history.ndjson`: one call per line. docs/reference/chaos.md specifies it.
 import { z } from 'zod';
 
 /** The type of the transactions of the `log` workload. It identifies those whose generated key has no prefix. */

@@ -1,5 +1,4 @@
-// What the results of the old cluster still promise after the fault `lose-site`. docs/reference/chaos-history.md
-// specifies the rules.
+// What the results of the old cluster still promise after the fault `lose-site`.
 import type { Call } from './calls.ts';
 import type { SiteLoss } from './run-record.ts';
 

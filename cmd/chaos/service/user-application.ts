@@ -1,5 +1,5 @@
 // Runs the commands of `--service`, `--load`, `--resubmit` and `--check`, and records their results as events.
-// docs/reference/chaos.md describes their life cycle, and chaos-history.md their environment variables.
+// docs/reference/chaos.md describes their life cycle and their environment variables.
 import { mkdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';

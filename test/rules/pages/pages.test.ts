@@ -12,7 +12,7 @@ const FACTS: Readonly<Record<string, string>> = {
   'docs/reference/audit-log.md': '**`force-capture`**',
   'docs/reference/log-events.md': '**`outage`** (error)',
   'docs/reference/metrics.md': '**`ledgerline_has_leader',
-  'docs/reference/chaos-history.md': '**`lost-write`** (`durability`)',
+  'docs/reference/chaos.md': '**`lost-write`** (`durability`)',
   'docs/reference/cli.md': '**`--skip-bad`**',
   'docs/reference/configuration.md': 'Default: `256MiB`',
   'docs/reference/errors.md': '**Retryable:** no. **Exit code:** 8',

@@ -17,7 +17,7 @@ export const PAGES: Readonly<Record<string, () => string>> = {
   'docs/reference/audit-log.md': auditReference,
   'docs/reference/log-events.md': logEventReference,
   'docs/reference/metrics.md': metricReference,
-  'docs/reference/chaos-history.md': anomalyReference,
+  'docs/reference/chaos.md': anomalyReference,
   'docs/reference/cli.md': cliReference,
   'docs/reference/configuration.md': configurationReference,
   'docs/reference/errors.md': errorReference,

@@ -312,7 +312,7 @@ describe('the files of a run', () => {
   });
 
   it('include the example of the manual', async () => {
-    const page = readFileSync(new URL('../../../../../docs/reference/chaos-history.md', import.meta.url), 'utf8');
+    const page = readFileSync(new URL('../../../../../docs/reference/chaos.md', import.meta.url), 'utf8');
     const example = /```json\n(\{"id".*?)```/s.exec(page)?.[1] ?? '';
     assert.deepEqual(await read(example.replaceAll('\n ', '')), { outcomes: ['ok'], problems: [] });
   });
