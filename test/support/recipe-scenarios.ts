@@ -1,4 +1,4 @@
-// For each page of docs/recipes, the calls of its TypeScript code that correspond to its file of HTTP requests.
+// For each recipe, the calls of its TypeScript code that correspond to its file of HTTP requests.
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -73,21 +73,21 @@ export const PREFIX = 'shop:';
 export function documentedRights(): Map<string, Record<string, string[]>> {
   const section = readPage('docs/reference/grants.md#rights-of-the-recipes');
   const text = section.replaceAll('PAYER', 'alice').replaceAll('PAYEE', 'shop').replaceAll('{prefix}', PREFIX);
-  const pages = new Map<string, Record<string, string[]>>();
-  for (const [, page = '', clauses = ''] of text.matchAll(/^- \[.*?\]\(\.\.\/recipes\/(\S+)\): (.*?)\.$/gms)) {
+  const recipes = new Map<string, Record<string, string[]>>();
+  for (const [, recipe = '', clauses = ''] of text.matchAll(/^- \[.*?\]\(\S+\/([\w-]+)\.\w+\): (.*?)\.$/gms)) {
     const rights: Record<string, string[]> = {};
     for (const clause of clauses.split(';')) {
       const [names = '', ...patterns] = clause.split('`').filter((part) => part.trim() !== '');
       for (const name of names.trim().split(/,\s+/)) rights[name] = [...(rights[name] ?? []), ...patterns];
     }
-    pages.set(page, rights);
+    recipes.set(recipe, rights);
   }
-  return pages;
+  return recipes;
 }
 
 export const SCENARIOS: Readonly<Record<string, Scenario>> = {
   // This page names the partitions 1 and 2, so it comes first.
-  'between-partitions.md': {
+  'between-partitions': {
     setUp: funded({ alice: 100_00n, 'clearing:2': 0n }),
     run: async (untyped) => {
       const ledger = untyped as unknown as Ledgerline<typeof remittances.types>;
@@ -101,14 +101,14 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
       assert.equal(await remittances.statusOf(ledger, payment), payee === undefined ? 'refunded' : 'paid');
     },
   },
-  'wallet-top-up.md': {
+  'wallet-top-up': {
     setUp: wallets.setUp,
     run: async (ledger, _scope, prefix) => {
       await wallets.openWallet(ledger.accounts(), 'alice');
       await wallets.topUp(ledger.accounts(), { id: 'ch_3', user: 'alice', amount: 180_00n }, prefix);
     },
   },
-  'card-authorisation.md': {
+  'card-authorisation': {
     setUp: funded({ 'wallets:alice': 100_00n, 'network:other': 0n }),
     run: async (ledger, _scope, prefix) => {
       const [accounts, user, at] = [ledger.accounts(), 'alice', new Date('2026-02-02T09:00Z')];
@@ -125,14 +125,14 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
     },
     resultOf: ([, , authorised]) => BigInt(authorised.holds[0].amount),
   },
-  'marketplace-checkout.md': {
+  'marketplace-checkout': {
     setUp: funded({ 'wallets:alice': 100_00n, 'sellers:ann': 0n, tax: 0n, fees: 0n }),
     run: async (ledger, _scope, prefix) => {
       const order = { id: 'o1', buyer: 'alice', items: [{ seller: 'ann', price: 20_00n }] };
       return [await checkout(ledger, 't1', order, prefix), await checkout(ledger, 't2', order, prefix)];
     },
   },
-  'partial-refund.md': {
+  'partial-refund': {
     setUp: funded({ alice: 10_00n, shop: 0n, fees: 0n }),
     run: async (ledger, _scope, prefix) => {
       await refunds.pay(ledger, { id: 'p1', from: 'alice', to: 'shop', amount: 10_00n }, prefix);
@@ -141,7 +141,7 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
       await refunds.refund(ledger, { id: 'r3', payment: 'p1' }, prefix);
     },
   },
-  'disputes.md': {
+  disputes: {
     setUp: funded({ alice: 10_00n, shop: 0n, fees: 0n }),
     run: async (ledger, _scope, prefix) => {
       const dispute = { id: 'd1', payment: 'p1', merchant: 'shop', amount: 10_00n, fee: 15_00n };
@@ -152,14 +152,14 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
       await openDispute(ledger, { ...dispute, id: 'd2' }, prefix);
     },
   },
-  'several-wallets.md': {
+  'several-wallets': {
     setUp: funded({ 'wallets:ann:promo': 10_00n, 'wallets:ann:gift': 4_00n, 'wallets:ann:cash': 20_00n, shop: 0n }),
     run: async (ledger, _scope, prefix) => {
       await purchase(ledger.accounts(), { id: 'p1', user: 'ann', amount: 12_00n }, prefix);
       await refundPurchase(ledger.accounts(), { id: 'r1', purchase: 'p1', amount: 3_00n }, prefix);
     },
   },
-  'delayed-funds.md': {
+  'delayed-funds': {
     setUp: funded({ 'wallets:alice': 100_00n, 'sellers:ann': 5_00n, payouts: 0n }),
     run: async (ledger, _scope, prefix) => {
       const sale = { id: 's1', buyer: 'alice', seller: 'ann', amount: 20_00n, availableAt: new Date('2026-02-04T12:00Z') };
@@ -168,7 +168,7 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
       await delayed.refundSale(ledger, { id: 'r1', sale: 's1' }, prefix);
     },
   },
-  'prepaid-credit.md': {
+  'prepaid-credit': {
     setUp: funded({ 'wallets:ann:cash': 10_00n, promotions: 0n, shop: 0n }, { promotions: { min: null } }),
     run: async (ledger, _scope, prefix) => {
       const reservation = { user: 'ann', expiresAt: new Date('2026-02-02T13:00Z') };
@@ -180,7 +180,7 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
       ];
     },
   },
-  'escrow.md': {
+  escrow: {
     setUp: funded({ 'wallets:alice': 100_00n, 'sellers:ann': 0n, escrow: 0n }),
     run: async (ledger, _scope, prefix) => {
       await escrow.fundOrder(ledger, { id: 'f1', order: 'o1', buyer: 'alice', amount: 50_00n }, prefix);
@@ -189,14 +189,14 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
       await escrow.refundOrder(ledger.accounts(), { id: 'r2', order: 'o1' }, prefix);
     },
   },
-  'currency-exchange.md': {
+  'currency-exchange': {
     setUp: funded({ 'wallets:alice:EUR': 50_00n, 'wallets:alice:JPY': 0n, 'liquidity:EUR': 0n, 'liquidity:JPY': 3_000n }),
     run: (ledger, _scope, prefix) => {
       const amounts = { sell: { currency: 'EUR', amount: 12_34n }, buy: { currency: 'JPY', amount: 1_991n } };
       return exchange(ledger.accounts(), { id: 'q1', user: 'alice', ...amounts, expiresAt: new Date(RUN_AT + 30_000) }, prefix);
     },
   },
-  'credit-line.md': {
+  'credit-line': {
     setUp: funded({ 'wallets:alice': 500_00n, 'loans:alice': -400_00n }, { 'loans:alice': { max: 0n } }),
     run: async (ledger, _scope, prefix) => {
       const [accounts, user] = [ledger.accounts(), 'alice'];
@@ -207,7 +207,7 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
       await credit.repay(accounts, { id: 'r1', user, amount: 104_00n }, prefix);
     },
   },
-  'reconciliation.md': {
+  reconciliation: {
     setUp: funded({ 'wallets:bob': 52_00n }),
     run: async (ledger) => {
       const accounts = ledger.accounts();
@@ -224,12 +224,12 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
       BigInt(totals.assets['EUR/2'].balance),
     ],
   },
-  'merchant-webhooks.md': {
+  'merchant-webhooks': {
     setUp: funded({ 'sellers:ann': 9_00n, 'sellers:ben': 18_00n }),
     run: async (ledger) => bodiesOf((await ledger.get(2)) ?? assert.fail()),
     resultOf: ([{ items }]) => bodiesOf({ ...items[0], legs: items[0].legs.map((leg: Json) => ({ ...leg, amount: BigInt(leg.amount) })) }),
   },
-  'month-end-close.md': {
+  'month-end-close': {
     setUp: funded({ 'merchants:ann': 70_00n }),
     run: async (ledger) => {
       const sheet = await closeMonth(ledger.accounts(), FEBRUARY, await balanceSheet(ledger.accounts(), FEBRUARY));
@@ -238,7 +238,7 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
     },
     resultOf: ([, , , sheet]) => sheet.items.map(({ name, assets }: Json) => [name, assets]),
   },
-  'erasure.md': {
+  erasure: {
     setUp: funded({ 'wallets:u7': 100_00n, shop: 0n }),
     run: async (ledger, _scope, prefix) => {
       const payment = { id: 'p1', person: 'u7', amount: 30_00n, details: '1 Sample Street' };
@@ -248,7 +248,7 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
     },
     resultOf: ([, resolved]) => resolved.kind === 'committed',
   },
-  'postgres-migration.md': {
+  'postgres-migration': {
     setUp: async () => undefined,
     run: async (ledger, scope) => {
       // Imported on demand, because the other scenarios also run in many short-lived processes.

@@ -1,4 +1,4 @@
-// The code of docs/recipes/partial-refund.md: refunds a payment in parts, with a proportional share of its fee.
+// The code of the recipe in docs/refunds.md: refunds a payment in parts, with a proportional share of its fee.
 import { type Ledgerline, LedgerlineError } from '@ledgerline/client';
 import { ignoreRepeat, isRepeat } from './repeated-step.ts';
 

@@ -12,7 +12,7 @@ for (const role of ['admin', 'scoped'] as const) {
     await using admin = await Ledgerline.connect(cluster.url);
     const settings = { 'wallets:alice': { budget: { day: 80_00n } } };
     await funded({ 'wallets:alice': 100_00n, 'network:other': 0n, suspense: 0n }, settings)(admin.accounts());
-    await admin.accounts().grant({ key: 'grant', name: 'cards', keyPrefix: PREFIX, ...documentedRights().get('card-authorisation.md') });
+    await admin.accounts().grant({ key: 'grant', name: 'cards', keyPrefix: PREFIX, ...documentedRights().get('card-authorisation') });
     await using ledger = await Ledgerline.connect(cluster.url, { onBehalfOf: { name: 'cards', role } });
     const compact = (key: string) =>
       until(`${key} is compacted`, async () => {

@@ -16,15 +16,15 @@ import { Cleanups, temporaryDirectory } from '../../support/processes.ts';
 import { contentsOf, documentedRights, PREFIX, RUN_AT, SCENARIOS, SET_UP_AT } from '../../support/recipe-scenarios.ts';
 
 /** A recipe with documented rights runs a second time, as a scoped caller. */
-const RUNS = [...Object.keys(SCENARIOS).map((page) => [page, undefined] as const), ...documentedRights()];
+const RUNS = [...Object.keys(SCENARIOS).map((name) => [name, undefined] as const), ...documentedRights()];
 /** The first run has the partitions 1 and 2, and every other run has one of its own. */
-const PAGES = RUNS.map(([page, rights], at) => {
-  const scenario = SCENARIOS[page] ?? assert.fail(page);
+const PAGES = RUNS.map(([name, rights], at) => {
+  const scenario = SCENARIOS[name] ?? assert.fail(name);
   const setUp = async (accounts: Accounts): Promise<void> => {
     await scenario.setUp(accounts);
     if (rights !== undefined) await accounts.grant({ key: 'grant', name: 'scoped', keyPrefix: PREFIX, ...rights });
   };
-  return { page, scenario: { ...scenario, setUp }, role: rights ? 'scoped' : 'admin', partitions: at === 0 ? [1, 2] : [at + 2] };
+  return { name, scenario: { ...scenario, setUp }, role: rights ? 'scoped' : 'admin', partitions: at === 0 ? [1, 2] : [at + 2] };
 });
 
 const cleanups = new Cleanups();
@@ -55,15 +55,16 @@ function send({ method, path, key, body }: HttpExample, role: string, partition 
   return client.send(method, url.pathname + url.search, { ...(body && { body }), headers });
 }
 
-test('every recipe page has a scenario', () => {
-  assert.deepEqual(readdirSync('docs/recipes').sort(), ['README.md', ...Object.keys(SCENARIOS)].sort());
+test('every file of HTTP requests has a scenario', () => {
+  const files = readdirSync('client-sdk/examples/recipes').filter((file) => file.endsWith('.http'));
+  assert.deepEqual(files.map((file) => file.replace('.http', '')).sort(), Object.keys(SCENARIOS).sort());
 });
 
-for (const { page, scenario, role, partitions } of PAGES) {
-  const skip = page === 'postgres-migration.md' && needs('PostgreSQL');
-  test(`${page}, as ${role}: the HTTP requests have the effects of the code, and are safe to repeat`, { skip }, async (context) => {
+for (const { name, scenario, role, partitions } of PAGES) {
+  const skip = name === 'postgres-migration' && needs('PostgreSQL');
+  test(`${name}, as ${role}: the HTTP requests have the effects of the code, and are safe to repeat`, { skip }, async (context) => {
     const prefix = role === 'scoped' ? PREFIX : '';
-    const file = readFileSync(`client-sdk/examples/recipes/${page.replace(/md$/, 'http')}`, 'utf8');
+    const file = readFileSync(`client-sdk/examples/recipes/${name}.http`, 'utf8');
     const examples = httpExamplesOf(file.replaceAll('{{prefix}}', prefix));
     const responses = [];
     for (const example of examples) {

@@ -93,30 +93,28 @@ function printed(page: string, part: string): string {
   return blocks.find(([block]) => block.includes(part))?.[1] ?? assert.fail(`${page} does not show ${part}`);
 }
 
-function recipe(page: string) {
-  const { setUp } = SCENARIOS[page] ?? assert.fail(page);
-  const isSaga = page === 'between-partitions.md';
+function recipe(name: string) {
+  const { setUp } = SCENARIOS[name] ?? assert.fail(name);
+  const isSaga = name === 'between-partitions';
   // The saga can end before its consumer retries the last step. Running it twice adds a write at which to kill it.
   const code = `
     import { Ledgerline } from '@ledgerline/client';
     import { types } from '../../../client-sdk/examples/recipes/between-partitions.js';
     import { SCENARIOS } from '../../support/recipe-scenarios.js';
     const ledger = await Ledgerline.connect(process.env.LEDGERLINE_URL, { ${isSaga ? 'types' : ''} });
-    for (let runs = ${isSaga ? 2 : 1}; runs > 0; runs--) console.log(await SCENARIOS['${page}'].run(ledger));
+    for (let runs = ${isSaga ? 2 : 1}; runs > 0; runs--) console.log(await SCENARIOS['${name}'].run(ledger));
     await ledger.close();`;
   return { code, partitions: isSaga ? [1, 2] : [1], setUp: (ledger: Ledgerline) => setUp(ledger.accounts()) };
 }
 
 /** Reconciliation and the webhooks only read, and stores/postgres-migration.test.ts kills the migration. */
-const PAGES = Object.keys(SCENARIOS).filter(
-  (page) => !['reconciliation.md', 'merchant-webhooks.md', 'postgres-migration.md'].includes(page),
-);
-const SAGA = recipe('between-partitions.md');
+const RECIPES = Object.keys(SCENARIOS).filter((name) => !['reconciliation', 'merchant-webhooks', 'postgres-migration'].includes(name));
+const SAGA = recipe('between-partitions');
 const TUTORIAL = printed('docs/first-service.md', 'Ledgerline.connect');
 
 const PROGRAMS: Readonly<Record<string, Program>> = {
-  ...Object.fromEntries(PAGES.map((page) => [page, recipe(page)])),
-  'between-partitions.md with an open payee': {
+  ...Object.fromEntries(RECIPES.map((name) => [name, recipe(name)])),
+  'between-partitions with an open payee': {
     ...SAGA,
     setUp: (ledger) => Promise.all([SAGA.setUp(ledger), funded({ carol: 0n, 'clearing:1': 100_00n })(ledger.accounts({ partition: 2 }))]),
   },

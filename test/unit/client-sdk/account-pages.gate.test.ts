@@ -136,7 +136,6 @@ async function pasteRefunds({ ledger }: Cluster): Promise<void> {
   assert.deepEqual(await balancesOf(ledger, 'fay', 'books', 'books-fees'), [667n, 324n, 9n]);
 }
 
-const pasteRecipe = ({ ledger }: Cluster) => run(blockIn('docs/recipes/partial-refund.md', 'js'), { ledger });
 const pasteConcepts = ({ ledger }: Cluster) => run(examplesOf('concepts.md', 2).join(''), { ledger });
 
 /** Runs `pay.js`, and makes the writes of the `curl` commands without their HTTP server. */
@@ -158,12 +157,11 @@ async function pasteTutorial({ ledger, url }: Cluster): Promise<void> {
   }
 }
 
-const PASTED = [pasteTutorial, pasteConcepts, pasteRefunds, pasteRecipe];
+const PASTED = [pasteTutorial, pasteConcepts, pasteRefunds];
 
 // The last two cases run every pair of examples in both orders.
 for (const [name, examples] of Object.entries({
   'the example of docs/refunds.md leaves only the failed refund with the shop': [pasteRefunds],
-  'the first example of the partial refund recipe prints what it shows': [pasteRecipe],
   'the tutorial and the examples of concepts and refunds work on one cluster': PASTED,
   'the tutorial and the examples of concepts and refunds work in reverse order': PASTED.toReversed(),
 }))

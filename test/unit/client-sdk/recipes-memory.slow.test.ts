@@ -33,7 +33,7 @@ const [user, amount] = ['alice', 50n];
 type Day = (day: { ledger: Ledgerline; accounts: Accounts; id: string; at: Date }) => Promise<unknown>;
 
 const RECIPES: Readonly<Record<string, Day>> = {
-  'between-partitions.md': async ({ ledger: untyped, id }) => {
+  'between-partitions': async ({ ledger: untyped, id }) => {
     const ledger = untyped as unknown as Ledgerline<typeof remittances.types>;
     const payment = { id, from: user, to: 'carol', fromPartition: 1, toPartition: 2, amount };
     await remittances.send(ledger, payment);
@@ -41,80 +41,80 @@ const RECIPES: Readonly<Record<string, Day>> = {
     await until('the payee is paid', async () => (await remittances.statusOf(ledger, payment)) === 'paid');
     await consumer.close();
   },
-  'wallet-top-up.md': async ({ accounts, id }) => {
+  'wallet-top-up': async ({ accounts, id }) => {
     await topUps.openWallet(accounts, user);
     assert.equal(await topUps.topUp(accounts, { id, user, amount }), 'credited');
   },
-  'card-authorisation.md': async ({ ledger, accounts, id, at }) => {
+  'card-authorisation': async ({ ledger, accounts, id, at }) => {
     await cards.setDailyLimit(accounts, { id, user, amount });
     assert.equal(await cards.authorise(accounts, { id, user, amount, at, allowsPartial: false }), amount);
     await cards.clear(accounts, { id, user, hold: id, amount, isLast: true });
     assert.equal(await cards.refund(ledger, { id, user, clearing: id, amount: 7n }), 'ok');
   },
-  'marketplace-checkout.md': ({ ledger, id }) =>
+  'marketplace-checkout': ({ ledger, id }) =>
     marketplace.checkout(ledger, id, { id, buyer: user, items: [{ seller: 'ann', price: amount }] }),
-  'partial-refund.md': async ({ ledger, id }) => {
+  'partial-refund': async ({ ledger, id }) => {
     await refunds.pay(ledger, { id, from: user, to: 'shop', amount });
     assert.equal(await refunds.refund(ledger, { id, payment: id, amount: 7n }), 'refunded');
   },
-  'disputes.md': async ({ ledger, id }) => {
+  disputes: async ({ ledger, id }) => {
     await refunds.pay(ledger, { id, from: user, to: 'shop', amount });
     await disputes.winDispute(ledger, { id, payment: id, merchant: 'shop', amount, fee: 1n });
   },
-  'several-wallets.md': async ({ accounts, id }) => {
+  'several-wallets': async ({ accounts, id }) => {
     await wallets.purchase(accounts, { id, user: 'ann', amount });
     await wallets.refundPurchase(accounts, { id, purchase: id, amount: 7n });
   },
-  'delayed-funds.md': async ({ ledger, accounts, id, at }) => {
+  'delayed-funds': async ({ ledger, accounts, id, at }) => {
     await delayed.sell(ledger, { id, buyer: user, seller: 'ann', amount, availableAt: new Date(at.getTime() + DAY_MS) });
     await delayed.payOut(accounts, { id, seller: 'ann' });
   },
-  'prepaid-credit.md': async ({ ledger, id, at }) => {
+  'prepaid-credit': async ({ ledger, id, at }) => {
     const credit = { id, user: 'ann', amount, expiresAt: new Date(at.getTime() + DAYS * DAY_MS) };
     await prepaid.promote(ledger, { ...credit, amount: 7n });
     await prepaid.reserve(ledger, credit);
     assert.equal(await prepaid.settle(ledger, { id, reservation: id, amount: 9n }), 'ok');
   },
-  'escrow.md': async ({ ledger, accounts, id }) => {
+  escrow: async ({ ledger, accounts, id }) => {
     await escrow.fundOrder(ledger, { id, order: id, buyer: user, amount });
     await escrow.payFromOrder(ledger, { id, order: id, seller: 'ann', amount: 7n });
     await escrow.refundOrder(accounts, { id, order: id });
   },
-  'currency-exchange.md': ({ accounts, id, at }) => {
+  'currency-exchange': ({ accounts, id, at }) => {
     const amounts = { sell: { currency: 'EUR', amount }, buy: { currency: 'JPY', amount } };
     return currencies.exchange(accounts, { id, user, ...amounts, expiresAt: new Date(at.getTime() + DAY_MS) });
   },
-  'credit-line.md': async ({ accounts, id, at }) => {
+  'credit-line': async ({ accounts, id, at }) => {
     await credit.openCreditLine(accounts, user);
     await credit.setLimit(accounts, { id, user, amount: 500_00n });
     await credit.draw(accounts, { id, user, amount });
     await credit.chargeInterest(accounts, user, new Date(at.getTime() - 1));
     await credit.repay(accounts, { id, user, amount });
   },
-  'reconciliation.md': ({ accounts, id, at }) =>
+  reconciliation: ({ accounts, id, at }) =>
     bank.reconcile(accounts, { since: new Date(SET_UP_AT), until: at }, [{ reference: id, amount }]),
-  'merchant-webhooks.md': async ({ ledger }) => bodiesOf((await ledger.get(2)) ?? assert.fail()),
-  'month-end-close.md': async ({ accounts, id, at }) => {
+  'merchant-webhooks': async ({ ledger }) => bodiesOf((await ledger.get(2)) ?? assert.fail()),
+  'month-end-close': async ({ accounts, id, at }) => {
     await books.postLine(accounts, id, { id, merchant: 'ann', amount, settledAt: at });
     await books.closeMonth(accounts, at, await books.balanceSheet(accounts, at));
   },
-  'erasure.md': async ({ ledger, id }) => {
+  erasure: async ({ ledger, id }) => {
     const keys = { get: async () => new Uint8Array(32), insert: assert.fail, erase: assert.fail };
     assert.equal(await erasure.pay(ledger, keys, { id, person: 'u7', amount, details: id }), 'paid');
   },
-  'postgres-migration.md': async ({ accounts, id }) => {
+  'postgres-migration': async ({ accounts, id }) => {
     await funded({ alice: 10_00n })(accounts);
     await migration.pay(accounts, { key: id, from: user, to: 'bank', amount });
   },
 };
 
 /** The number of accounts, open holds and state keys that the days after the first have added. */
-async function growthOf(page: string, run: Day): Promise<number> {
-  const isSaga = page === 'between-partitions.md';
+async function growthOf(name: string, run: Day): Promise<number> {
+  const isSaga = name === 'between-partitions';
   await using testing = await memoryLedger({ partitions: isSaga ? 2 : 1, startTime: SET_UP_AT });
   await using typed = await Ledgerline.connect(testing.url, isSaga ? { types: remittances.types } : {});
   const ledger = typed as unknown as Ledgerline;
-  await SCENARIOS[page]?.setUp(testing.ledger.accounts());
+  await SCENARIOS[name]?.setUp(testing.ledger.accounts());
   if (isSaga) await funded({ carol: 0n, 'clearing:1': 100_00n })(testing.ledger.accounts({ partition: 2 }));
   let first = 0;
   for (let day = 0; day < DAYS; day++) {
@@ -138,9 +138,9 @@ async function itemCount(ledger: Ledgerline): Promise<number> {
   return count;
 }
 
-for (const page of Object.keys(SCENARIOS)) {
-  test(`${page} keeps nothing for a payment or a day`, async () =>
-    assert.equal(await growthOf(page, RECIPES[page] ?? assert.fail(page)), 0));
+for (const name of Object.keys(SCENARIOS)) {
+  test(`${name} keeps nothing for a payment or a day`, async () =>
+    assert.equal(await growthOf(name, RECIPES[name] ?? assert.fail(name)), 0));
 }
 
 test('the example service keeps nothing for a hold, a payment or a refund', async () => {
@@ -159,5 +159,5 @@ test('the check finds a planted account, empty hold and state key for each day',
     ledger.transact({ type: 'leak.v1', key: id }, (decision) => {
       decision.open({ id, asset: 'EUR/2' }).hold({ id, from: id, to: 'shop', amount: 0n }).put(id, 'paid');
     });
-  assert.equal(await growthOf('partial-refund.md', planted), 3 * (DAYS - 1));
+  assert.equal(await growthOf('partial-refund', planted), 3 * (DAYS - 1));
 });

@@ -16,7 +16,7 @@ async function start(context: TestContext) {
   const ledger = await Ledgerline.connect(testing.url, { onBehalfOf: { name: 'service', role: 'scoped' } });
   context.after(() => ledger.close().then(() => testing.close()));
   const accounts = testing.ledger.accounts();
-  await accounts.grant({ key: 'grant', name: 'service', keyPrefix: PREFIX, ...documentedRights().get('prepaid-credit.md') });
+  await accounts.grant({ key: 'grant', name: 'service', keyPrefix: PREFIX, ...documentedRights().get('prepaid-credit') });
   await funded({ [CASH]: 10_00n, 'wallets:bob:cash': 1_00n, promotions: 0n, shop: 0n }, { promotions: { min: null } })(accounts);
   const promoted = (id: string, amount: bigint) =>
     promote(ledger, { id, user, amount, expiresAt: new Date(testing.clock.now() + HOUR_MS) }, PREFIX);

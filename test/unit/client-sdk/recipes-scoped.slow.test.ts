@@ -7,9 +7,9 @@ import { contentsOf, documentedRights, PREFIX, RUN_AT, SCENARIOS, SET_UP_AT } fr
 
 test('the index lists the rights of twelve recipes', () => assert.equal(documentedRights().size, 12));
 
-for (const [page, rights] of documentedRights()) {
-  test(`${page} has the same result with its rights as with all rights, also when it is repeated`, async (context) => {
-    const { setUp, run } = SCENARIOS[page] ?? assert.fail(page);
+for (const [name, rights] of documentedRights()) {
+  test(`${name} has the same result with its rights as with all rights, also when it is repeated`, async (context) => {
+    const { setUp, run } = SCENARIOS[name] ?? assert.fail(name);
     const results = [];
     for (const role of ['admin', 'scoped'] as const) {
       await using testing = await memoryLedger({ startTime: SET_UP_AT });
