@@ -289,7 +289,7 @@ export interface NodeStatus {
   readonly digest: string;
   /** The storage status of the partition on this node. `undefined` if the node is unreachable. */
   readonly storage: StorageStatus | undefined;
-  /** The software version, such as `0.1.0`. Absent if the node is unreachable. */
+  /** The version of Ledgerline that the node runs. Absent if the node is unreachable. */
   readonly version?: string;
   /**
    * True if other machines need a certificate to connect to this node, or cannot reach its ports. Absent if the node is
