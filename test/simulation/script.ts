@@ -1,5 +1,5 @@
 // A history stored as a file: the plan, the seed, and the timed actions of the nemesis. A failing seed is shrunk to
-// such a script, which is kept as a regression test (scripts/*.json).
+// such a script, which is kept as a test (scripts/*.json).
 import { readFileSync } from 'node:fs';
 import { Random } from '../../cmd/shared/random.ts';
 import type { Action } from './actions.ts';

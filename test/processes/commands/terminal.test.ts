@@ -1,5 +1,5 @@
-// The output of commands on a real pseudo-terminal, beside their output to a pipe. A statement once needed 240 columns,
-// and `tail` showed 12.50 euros as `1250 units`.
+// The output of commands on a real pseudo-terminal, beside their output to a pipe. On a terminal, tables fit its width,
+// and amounts are decimals.
 import assert from 'node:assert/strict';
 import { dirname, join } from 'node:path';
 import { after, before, describe, test } from 'node:test';

@@ -1,5 +1,5 @@
 // A rebuild of a published mirror, with a real subscriber. A publication follows a renamed schema, so the documented
-// swap once ended logical replication without a message.
+// swap must move it, or logical replication ends without a message.
 import assert from 'node:assert/strict';
 import { after, before, describe, type TestContext, test } from 'node:test';
 import type { Ledgerline } from '@ledgerline/client';

@@ -79,7 +79,7 @@ describe('an attempt', { concurrency: true }, () => {
     assert.equal(response, `No (left out) (left out) ${'😀'.repeat(175)}`);
   });
 
-  // A shop's long Content-Security-Policy exceeded the 16 KiB of Node.js, so its 200 was retried for ever.
+  // A long Content-Security-Policy can exceed the 16 KiB of Node.js, and the 200 must still count.
   test('reads large headers, including Retry-After, and keeps the connection', async (context) => {
     const sockets = new Set<unknown>();
     const { deliver } = await setUp(context, (response, { id }) => {

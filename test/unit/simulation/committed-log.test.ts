@@ -28,9 +28,8 @@ function noOps(terms: readonly number[]): Entry[] {
   }));
 }
 
-// Seed 201175 at f3ba6be: n2 won term 9 but was paused before it learned that. n1 was elected in term 10 and committed
-// entry 32, from term 8. n2 then became leader of term 9, correctly without that entry. The checker used the entry's
-// term instead of its commit term, and reported a false violation.
+// A node can win term 9, and learn that only after the leader of term 10 has committed an entry of term 8. It then
+// leads correctly without that entry, so the term of the commit counts, and not that of the entry.
 test('an entry of term 8 that was committed in term 10 is required of leaders after term 10, but not of term 9', () => {
   const report: Report = (kind, message) => assert.fail(`${kind}: ${message}`);
   const initial = genesisMembership({ members: firstMembers(['n1' as NodeId]) }, 1);

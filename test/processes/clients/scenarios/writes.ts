@@ -174,7 +174,8 @@ const WITH_RECEIPTS: readonly Scenario[] = [
     'item-forbidden': [failedItem(1, 403, 'FORBIDDEN')],
     'wrong-cluster': [failedItem(1, 503, 'WRONG_CLUSTER')],
   }).map(([name, faults]) => ({ name: `batch-${name}`, steps: [{ ...BATCH, faults, value: [PAID, UNSETTLED, DECLINED] }] })),
-  // Whole batches were once repeated, so under a rate limit their duplicates kept the rest from getting a result.
+  // A retry omits the settled transfers. Under a rate limit, their duplicates would keep the rest from getting a
+  // result.
   ...Object.entries({
     'item-retried': { faults: [failedItem(1, 503, 'UNAVAILABLE')], sentKeys: [KEYS, ['@b']] },
     'retries-shrink': {

@@ -122,7 +122,7 @@ test('a connection is abandoned after a call times out only if it has received n
   assert.equal(channels.size, 1);
 });
 
-// With TLS and a round trip of 300 ms, every call timed out just after the handshake, and took its connection with it.
+// With TLS on a slow link, every call can time out just after the handshake, so the connection must outlive it.
 test('a call that timed out while its connection was opening leaves the connection to its retry', async (t) => {
   const node = await nodeAt(t, '127.0.0.1:0', 'n1');
   let now = 10;

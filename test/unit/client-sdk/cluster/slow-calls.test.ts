@@ -53,7 +53,7 @@ const READS = {
   readAccounts: (ledger: Ledgerline, signal: AbortSignal) => ledger.accounts().get('a', { signal }),
 };
 
-// After an election, the extended attempt of a read waited for the one node that could not serve it.
+// After an election, the extended attempt of a read must not wait for the one node that cannot serve it.
 for (const [name, read] of Object.entries(READS)) {
   for (const fault of ['isCutOff', 'isSilent', 'isSlow'] as const) {
     test(`an extended attempt of ${name} ${fault === 'isSlow' ? 'waits for' : 'leaves'} a node that ${fault}`, async (t) => {

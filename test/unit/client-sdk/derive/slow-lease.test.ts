@@ -1,4 +1,4 @@
-// A lease in a store whose commits are slow. With a fixed timeout, every holder lost it before its work had started.
+// A lease in a store whose commits are slow. With a fixed timeout, every holder would lose it before its work starts.
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { type TestContext, test } from 'node:test';
@@ -102,7 +102,7 @@ test('a holder stops before a takeover if the renewal that shortens its lease ge
   assert.deepEqual([holder.isHolder, standby.isHolder], [false, true]);
 });
 
-// The holder extended its lease, the standby ignored that, and both worked at once although neither was paused.
+// Such a standby ignores an extended lease, so a holder that relied on the extension would work beside it.
 test('a holder stops before a standby of an earlier release takes over', async (t) => {
   const { pass, start } = setUp(t);
   const [holder, earlier] = [start(2_000), start(2_000, { isEarlierRelease: true })];

@@ -336,7 +336,7 @@ describe('a view', () => {
     assert.deepEqual(await view.read(rowsOf), { ...rows, a: '4', applied: '1' });
   });
 
-  // A statement timeout could cancel the write of a whole page every time.
+  // A statement timeout can cancel the write of a whole page every time.
   test('loads the state in smaller steps if a write of it keeps timing out', async () => {
     for (const key of 'abcd') await put(key, '1');
     compactTo(5);

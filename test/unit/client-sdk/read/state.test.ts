@@ -66,7 +66,7 @@ describe('state', () => {
     assert.ok(readsOf('n1').length + readsOf('n2').length > 0);
   });
 
-  // The node's clock is wrong, or it does not trust the new CA yet. Without failover, a third of all reads failed.
+  // The node's clock is wrong, or it does not trust the new CA yet. Without failover, a third of all reads would fail.
   test("a read at an offset fails over from a node that rejects the client's certificate", async () => {
     await write({ put: 'a', value: '1' });
     cluster.node('n2').forbiddenReason = 'the certificate is not valid yet';

@@ -1,5 +1,5 @@
-// Reads outside `decision` that follow the read of a guard key. A function once saw the pending put of a guard, but not
-// the rest of that transaction, and booked a day twice. histories-guarded.test.ts has the random cases.
+// Reads outside `decision` that follow the read of a guard key. A function that sees the pending put of a guard must
+// also see the rest of that transaction. histories-guarded.test.ts has the random cases.
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import type { Decision, Ledgerline } from '@ledgerline/client';

@@ -20,7 +20,7 @@ function foreignBytes(movements: readonly string[]): string {
   return Buffer.from(encodeVisible(visible?.outcome ?? assert.fail('hidden'))).toString('hex');
 }
 
-// A hidden first account once made position 0 explicit, and a hidden leg once changed the order of the accounts.
+// A hidden first account must not make position 0 explicit, nor a hidden leg change the order of the accounts.
 test('the bytes of a foreign transaction do not depend on its hidden legs', () => {
   for (const legs of [['bc'], ['ab', 'bc'], ['bc', 'ab']])
     assert.equal(foreignBytes(legs), '0a060a01631201370a030a0162120508011a0135', String(legs));

@@ -250,7 +250,7 @@ test('the largest holds can be applied together, although their digests begin wi
   assert.equal(leader.ledger.accounts.holds.count, 2);
 });
 
-// Such an outcome had no field at all, and followers refuse a batch with an empty outcome.
+// Such an outcome needs at least one field, because followers refuse a batch with an empty outcome.
 test('a grant and a revocation without a caller form a valid batch', () => {
   const leader = new Leader();
   const grant = {

@@ -39,8 +39,9 @@ test('after a power cut in any call of a flush, the binding has the offset of th
   assert.deepEqual(offsets, new Set([0, 10, 20]));
 });
 
-// A gap writes no run, so nothing synced the directory before the manifest was renamed. A power cut could keep the
-// manifest and lose the temporary binding, and the empty log after a thin snapshot could not confirm the index.
+// A gap writes no run, so the directory needs its own sync before the manifest is renamed. Otherwise a power cut could
+// keep the manifest and lose the temporary binding, without which the empty log after a thin snapshot cannot confirm
+// the index.
 test('after a power cut in any call of skipTo, a recorded gap has its binding', async () => {
   const begin = async () => {
     const disk = new MemoryDisk();

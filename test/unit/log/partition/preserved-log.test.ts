@@ -99,7 +99,7 @@ test('after a power loss in any call of the reset and of the next start, the ent
   assert.deepEqual([...bases].sort(), [0, 9]);
 });
 
-// The rename failed with EXDEV, in the reset and in every later start.
+// A rename across file systems fails with EXDEV, in the reset and in every later start.
 test('a partition on a file system of its own preserves its log there, also after a power loss', async () => {
   const mounted = (disk: MemoryDisk): MemoryDisk => {
     const rename = disk.rename.bind(disk);

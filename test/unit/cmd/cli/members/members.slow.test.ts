@@ -52,7 +52,7 @@ const notResponding = (reason: string) =>
     detail: `no node responds at n4:1 (${reason}): start it with cluster.join first`,
   }) as const;
 
-// A closed port fails the leader's probe at once, so the commands exited before a starting node had opened it.
+// A closed port fails the leader's probe at once, so the commands must retry until a starting node has opened it.
 test('add and replace wait for a new node that does not listen yet', async (t) => {
   for (const [reason, start] of [
     ['does not respond at n4:1', (host: Host) => host.run(runAdd, { ...N4, timeout: '60s' })],

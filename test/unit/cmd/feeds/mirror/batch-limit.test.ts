@@ -9,7 +9,7 @@ function limitAfter(code: string, count: number): BatchLimit {
   return limit;
 }
 
-// A rewind on a slow link exceeded the idle timeout (25P03) with the same batch every time.
+// On a slow link, the same batch of a rewind would exceed the idle timeout (25P03) every time.
 test('every timeout of the server halves the batch, and no other failure does', () => {
   const limits = ['57014', '25P03', '25P04', '55P03'].map((code) => limitAfter(code, 1_000).transactionsMax);
   assert.deepEqual(limits, [500, 500, 500, Number.POSITIVE_INFINITY]);

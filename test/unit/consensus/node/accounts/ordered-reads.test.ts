@@ -19,7 +19,7 @@ test('a large memtable is read in bounded slices, which return each record once 
   const memtable = new NamedKeys({ indexedThrough: 0, isNewIndex: false });
   const records = Array.from({ length: count }, (_, at) => dateRecord({ account: 1, offset: at + 1, effectiveAt: (at * 7919) % 5003 }, 1n));
   for (const record of records) memtable.addOrdered(record);
-  // Each read once copied all rows of its range, and held them while it waited for the index.
+  // A read must not copy all rows of its range, because it holds them while it waits for the index.
   const recentOrderedRows = (read: RangeRead) => {
     const recent = memtable.orderedRows(read);
     assert.ok(keyCountOf(recent.rows) < count / 3, `a read copies ${keyCountOf(recent.rows)} rows`);

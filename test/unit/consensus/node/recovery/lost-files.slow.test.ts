@@ -188,7 +188,7 @@ for (const isBound of [true, false]) {
   });
 }
 
-// The snapshot was refused because no transaction lay between it and the log, and every node exited.
+// The snapshot is usable although no transaction lies between it and the log.
 for (const nodes of [1, 3]) {
   test(`a cluster of ${nodes} replays an archive that begins after its binding and its last transaction`, async (t) => {
     const { site, cluster } = await idleWithOldBindings(t, nodes, { isArchiveLate: true });
@@ -210,7 +210,7 @@ test('the keys of an archived snapshot are not loaded if the archive lacks the b
   host.failure = undefined;
 });
 
-// The node erased its only index, and then refused every start, because only an unverifiable index had a replay.
+// A node that has erased its only index must still reach the replay at its next start.
 for (const isArchiveLate of [false, true]) {
   test(`a single node recovers after a restart during a replay from ${isArchiveLate ? 'a snapshot' : 'entry 1'}`, async (t) => {
     const { site, cluster, archive } = await idleWithOldBindings(t, 1, { isArchiveLate });

@@ -83,7 +83,7 @@ test('the failed refund of a lost payment warns of its earlier refunds, whose re
   assert.equal((await run(accounts.reverse(part))).duplicate, true);
 });
 
-// The recipe took this COMPACTED for that of an old clearing, and credited the wallet again.
+// The recipe must not take this COMPACTED for that of an old clearing, which it refunds without a check.
 test('the card recipe does not refund a clearing to the wallet again if its earlier refund is lost', async (t) => {
   const message = (id: string, amount: bigint) => ({ id, user: 'alice', amount, clearing: 'shoes', hold: 'shoes', isLast: true });
   const { run, start } = await withLoss(
@@ -197,7 +197,7 @@ for (const isArchived of [true, false])
     assert.equal((await refund()).balances?.dormant, 7n);
   });
 
-// The repair reads the archive only for entries that a snapshot covers, which passed for an archive without them.
+// The repair reads the archive only for entries that a snapshot covers, so its failure proves no loss before then.
 test('an archived entry is not reported as lost before a snapshot covers it', async (t) => {
   const intact = new MemoryLog();
   let archive: RecordedArchive | undefined;

@@ -203,7 +203,7 @@ test('the key index of an idle node stays verifiable when its log is compacted',
   assert.deepEqual([await restart(cluster, host), host.keyIndex.loads], [[], 0]);
 });
 
-// The index omits a binding that does not fit on the disk. The node took it as written, and compacted the old one.
+// The index omits a binding that does not fit on the disk, so the node must not compact the entry of the old one.
 test('the key index of an idle node stays verifiable while a full disk keeps its old binding', async (t) => {
   const cluster = new TestCluster(1, { retention: { keep: 'snapshot' } });
   t.after(() => cluster.close());
