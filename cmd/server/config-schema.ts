@@ -121,7 +121,7 @@ const cluster = z.strictObject({
   places: placesSchema
     .optional()
     .describe(
-      "Stable identities, such as the pods of a StatefulSet. `node.id` is then the pod's name, which ends with its ordinal. A pod that has lost its data directory rejoins: it exits once, and restarts with a new node id. See [Membership changes](../operating/maintenance.md#membership-changes).",
+      "Stable identities, such as the pods of a StatefulSet. `node.id` is then the pod's name, which ends with its ordinal. A pod that has lost its data directory rejoins: it exits once, and restarts with a new node id. See [Stable pod identities](chart.md#stable-pod-identities).",
     ),
   partitions: count(1, PARTITIONS_MAX)
     .optional()

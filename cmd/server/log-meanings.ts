@@ -37,13 +37,14 @@ export const LOG_MEANINGS: Readonly<Record<LogEvent, string>> = {
   'thread-pool-small':
     'A preloaded module, such as one from `--import`, started the thread pool before the node could enlarge it. Disk reads can then delay payments. Set `UV_THREADPOOL_SIZE=64` in the environment of the node.',
   'archive-snapshot-uploaded': 'The archive has a new snapshot, from which a restore can start.',
-  'archive-pack-uploaded': 'The leader combined chunks into a [pack](archive.md#packs-and-stored-balances), which is faster to read.',
+  'archive-pack-uploaded':
+    'The leader combined chunks into a [pack](../operating/archive.md#packs-and-stored-balances), which is faster to read.',
   'archive-balances-uploaded': 'The leader archived the balances at the end of a day, which speed up past reports.',
   'archive-packing-failed': 'A pack or stored balances could not be written. The leader retries. If this persists, check the store.',
   'archive-pack-skipped':
-    'A pack is missing or unusable, which slows reads of old history. [Rebuild it](archive.md#packs-and-stored-balances).',
+    'A pack is missing or unusable, which slows reads of old history. [Rebuild it](../operating/archive.md#packs-and-stored-balances).',
   'archive-balances-skipped':
-    'Stored balances are unusable, which slows past reports. [Rebuild them](archive.md#packs-and-stored-balances).',
+    'Stored balances are unusable, which slows past reports. [Rebuild them](../operating/archive.md#packs-and-stored-balances).',
   'acknowledge-received':
     'This cluster acknowledges transactions before they are on disk, so a crash can lose them. Do not use it for payments.',
   'account-history-dropped':
@@ -59,9 +60,9 @@ export const LOG_MEANINGS: Readonly<Record<LogEvent, string>> = {
   'key-file-deleted':
     'Another program has deleted `file`. If it is still open, the node writes a copy. Otherwise it fetches [the keys of a peer](../operating/troubleshooting.md#a-lost-key-index).',
   'key-index-near-limit':
-    '`used` has reached half of `max`, a [hard limit](capacity.md#hard-limits) of `partition`. Estimate when the rest will be used.',
+    '`used` has reached half of `max`, a [hard limit](../operating/sizing.md#hard-limits) of `partition`. Estimate when the rest will be used.',
   'key-merge-waiting':
-    'A merge in `partition` lacks [temporary space](capacity.md#temporary-space) for `bytes`. It starts automatically once it fits. If `ledgerline_key_index_waiting_merges` stays above 0, free space.',
+    'A merge in `partition` lacks [temporary space](../operating/sizing.md#temporary-space) for `bytes`. It starts automatically once it fits. If `ledgerline_key_index_waiting_merges` stays above 0, free space.',
   'keys-migrated': 'After an upgrade, the named keys of `partition` have moved to the current format of the key index.',
   'other-initial-members': '`cluster.initialMembers` differs from the members at bootstrap. The node uses the current membership.',
 

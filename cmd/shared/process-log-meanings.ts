@@ -14,7 +14,7 @@ export const GATEWAY_EVENTS: EventMeanings = {
   ],
   'partition-unreachable': [
     'error',
-    'The gateway has [lost the leader](gateway.md#losing-the-cluster) of `partition`. Check `ledgerline status`, and the network to the nodes.',
+    'The gateway has [lost the leader](../operating/gateway.md#losing-the-cluster) of `partition`. Check `ledgerline status`, and the network to the nodes.',
   ],
   'partition-reachable': ['info', 'The leader of `partition` responds again.'],
   'request-refused': ['warn', 'The gateway refused a `call` with `status`. `detail` has the reason.'],

@@ -39,7 +39,9 @@ const AHEAD_MS = 7_200_000;
 
 const cleanups = new Cleanups();
 const exits: NodeExit[] = [];
-const members = new Page('docs/operating/maintenance.md#membership-changes');
+const members = new Page('docs/operating/maintenance.md#remove-a-node');
+/** grow.test.ts runs the whole section. */
+const joining = new Page('docs/operating/maintenance.md#grow-from-three-to-five-nodes');
 let cluster: DevCluster;
 let alerts: Alerts;
 let commands: ReturnType<typeof commandsOf>;
@@ -224,7 +226,8 @@ test('troubleshooting.md: the cluster and machine checks pass, and one bundle ha
 
 test('maintenance.md: a node joins and is promoted, and each command is idempotent', async (context) => {
   assert.match((await shell.run(members.next('ledgerline members list'))).out, /n3 +voter/);
-  await issue(members.next('ledgerline certs issue n4'));
+  await issue(joining.next('ledgerline certs issue n4'));
+  joining.next('ledgerline certs issue n5');
   n4 = await cluster.startJoining('n4');
   await until('n4 says in its log what it waits for', async () =>
     JSON.stringify(await linesLogged(cluster, 'n4', 'waiting to be part of a cluster')).includes('run `ledgerline members add n4'),
@@ -241,10 +244,11 @@ test('maintenance.md: a node joins and is promoted, and each command is idempote
 
   const voters = ['n1', 'n2', 'n3'];
   const values = { 'n4:7501': n4.peer, 'n4:7401': n4.client };
-  await shell.run(members.next('ledgerline members add n4'), { values });
+  await shell.run(joining.next('ledgerline members add n4'), { values });
+  joining.next('ledgerline members add n5');
   assert.deepEqual(await commands.json('members', 'add', 'n4', ...addressesOf(n4)), done(false, voters, ['n4']));
   assert.deepEqual(await rolesOf(), { n1: 'voter', n2: 'voter', n3: 'voter', n4: 'learner' });
-  const promote = members.next('ledgerline members promote n4');
+  const promote = joining.next('ledgerline members promote n4');
   await shell.run(promote);
   assert.deepEqual(await commands.json('members', 'promote', 'n4'), done(false, [...voters, 'n4']));
   assert.equal((await shell.run(promote)).out, 'nothing to change: voters n1, n2, n3, n4\nthe partition has converged\n');

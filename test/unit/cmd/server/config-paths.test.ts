@@ -47,7 +47,7 @@ test('the configuration examples of the manual are valid, and their paths resolv
   const configWith = (section: string) =>
     parseConfig(stringify({ ...parse(TEXT), ...yamlIn(`docs/operating/${section}`) }), { file: '/etc/n1.yaml', env: {} });
   assert.equal(configWith('tls.md').tls?.key, '/etc/n1.key');
-  assert.equal(configWith('maintenance.md#3-start-the-new-node').tls?.key, '/etc/n3-b.key');
+  assert.equal(configWith('maintenance.md#grow-from-three-to-five-nodes').tls?.key, '/etc/n4.key');
   assert.equal(configWith('../reference/chart.md#stable-pod-identities').node.data, '/var/lib/ledgerline');
   assert.equal(configWith('monitoring.md#audit-log').audit.file, '/var/log/ledgerline/audit.log');
   assert.equal(configWith('monitoring.md#metrics').metrics.listen, '127.0.0.1:7601');
