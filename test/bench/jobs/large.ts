@@ -1,4 +1,4 @@
-// The rows on a large ledger: an export, a resend of old payments, an import of accounts, and a listing after a restart.
+// The rows on a large ledger: an export, a resend of old payments, an import of accounts, and the first listing.
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
