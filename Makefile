@@ -343,9 +343,10 @@ bench-publish: build
 bench-refunds: build
 	@$(NODE) build/test/bench/refunds.js $(if $(SHORT),--short) $(if $(ONLY),--only $(ONLY)) $(if $(PAYMENTS),--payments $(PAYMENTS))
 
-## Payments with budgets, against plain ones and meter accounts. SHORT=1 is a smoke test
+## Payments with budgets, against plain ones and meter accounts: ROUNDS=6 SECONDS=10
+## SHORT=1 is a smoke test
 bench-budgets: build
-	@$(NODE) build/test/bench/budgets.js $(if $(SHORT),--short)
+	@$(NODE) build/test/bench/budgets.js $(if $(SHORT),--short) $(if $(ROUNDS),--rounds $(ROUNDS)) $(if $(SECONDS),--seconds $(SECONDS))
 
 ## The time and memory of reconcile and its --apply, also with a tenth: TRANSACTIONS=1000000
 bench-reconcile: build

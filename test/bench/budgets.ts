@@ -1,5 +1,5 @@
 // `make bench-budgets`: payments without a budget, with a budget and a group, and with the same limits kept in
-// accounts, in alternating rounds. A wrong count makes it exit with 1. A missed goal does not.
+// accounts, in rotating rounds. A wrong count makes it exit with 1. A missed goal does not.
 import assert from 'node:assert/strict';
 import { parseArgs } from 'node:util';
 import type { Accounts, Ledgerline } from '@ledgerline/client';
@@ -8,11 +8,14 @@ import { Cleanups, startCluster } from '../support/processes.ts';
 import { zoneAtNoon } from '../support/zone-at-noon.ts';
 import { markdownTable } from './markdown-table.ts';
 import { closedLoop, connect, median, whole } from './measure.ts';
-import { machineText, untilIdle } from './server-usage.ts';
+import { cpuMicroseconds, machineText, untilIdle } from './server-usage.ts';
 
-const { values } = parseArgs({ options: { short: { type: 'boolean', default: false } } });
-const ROUNDS = values.short ? 1 : 5;
-const SECONDS = values.short ? 2 : 10;
+const { values } = parseArgs({
+  options: { short: { type: 'boolean', default: false }, rounds: { type: 'string' }, seconds: { type: 'string' } },
+});
+const ROUNDS = Number(values.rounds ?? (values.short ? 1 : 6));
+const SECONDS = Number(values.seconds ?? (values.short ? 2 : 10));
+assert.ok(Number.isInteger(ROUNDS) && ROUNDS > 0 && SECONDS > 0, 'the rounds and the seconds are positive numbers');
 const SETTLE_MS_MAX = values.short ? 100 : 30_000;
 const OUTSTANDING = 1_024;
 /** Each caller has a payer of its own, and all share one group. */
@@ -55,7 +58,13 @@ async function openAccounts(ledger: Ledgerline): Promise<void> {
   await accounts.open(PAYERS.map((payer) => ({ id: `card:${payer}`, ...common, budget, budgetGroups: ['group'] })));
 }
 
-const rowOf = (name: string, pay: Pay) => ({ name, pay, rates: [] as number[], payments: 0 });
+/** The CPU time so far of the client, the leader and an average follower, in microseconds. */
+function cpuOf(leader: number, followers: readonly number[]): number[] {
+  const { user, system } = process.cpuUsage();
+  return [user + system, cpuMicroseconds([leader]), cpuMicroseconds(followers) / followers.length];
+}
+
+const rowOf = (name: string, pay: Pay) => ({ name, pay, rates: [] as number[], costs: [] as number[][], payments: 0 });
 const budgeted = rowOf('a budget and a group', payFrom('card'));
 const metered = rowOf('the same limits in meter accounts', payWithMeters);
 const rows = [rowOf('no limit', payFrom('plain')), budgeted, metered];
@@ -64,30 +73,35 @@ try {
   const cluster = await startCluster(cleanups, { nodes: 3 });
   await using ledger = await connect(cluster.url);
   await openAccounts(ledger);
+  const pids = cluster.nodes().map(({ pid }) => pid);
   let keys = 0;
-  // Round 0 is the warm-up.
+  // Round 0 is the warm-up. Payments get slower as the key index grows, so each row takes each position in turn.
   for (let round = 0; round <= ROUNDS; round++) {
-    for (const row of round % 2 === 0 ? rows : rows.toReversed()) {
+    for (const row of [...rows.slice(round % rows.length), ...rows.slice(0, round % rows.length)]) {
+      const leaderId = (await ledger.status()).partitions[0]?.leader;
+      const leader = cluster.nodes().find(({ id }) => id === leaderId)?.pid ?? assert.fail('the cluster has no leader');
+      const followers = pids.filter((pid) => pid !== leader);
+      const before = cpuOf(leader, followers);
       const call = (payer: number) => row.pay(ledger, `pay-${keys++}`, payer).then(() => true);
       const { acknowledged, seconds } = await closedLoop({ outstanding: OUTSTANDING, seconds: SECONDS, call });
+      await untilIdle(pids, SETTLE_MS_MAX);
       row.payments += acknowledged;
-      if (round > 0) row.rates.push(acknowledged / seconds);
-      await untilIdle(
-        cluster.nodes().map(({ pid }) => pid),
-        SETTLE_MS_MAX,
-      );
+      if (round === 0) continue;
+      row.rates.push(acknowledged / seconds);
+      row.costs.push(cpuOf(leader, followers).map((after, at) => (after - (before[at] as number)) / acknowledged));
     }
   }
   assert.equal((await ledger.accounts().get('group'))?.budgetUsed?.day, BigInt(budgeted.payments));
 } finally {
   await cleanups.run();
 }
-const table = rows.map(({ name, rates }) => [
+const PROCESSES = ['client µs', 'leader µs', 'follower µs'];
+const table = rows.map(({ name, rates, costs }) => [
   name,
   whole(median(rates)),
   `${whole(Math.min(...rates))} to ${whole(Math.max(...rates))}`,
   `${(median(rates) / median(metered.rates)).toFixed(1)}x`,
+  ...PROCESSES.map((_, at) => median(costs.map((cost) => cost[at] as number)).toFixed(1)),
 ]);
-console.log(
-  `${machineText()}\n\n${markdownTable([[`three nodes, ${whole(OUTSTANDING)} in flight`, 'payments/s', 'range', 'relative'], ...table])}`,
-);
+const head = [`three nodes, ${whole(OUTSTANDING)} in flight`, 'payments/s', 'range', 'relative', ...PROCESSES];
+console.log(`${machineText()}\n\n${markdownTable([head, ...table])}`);
