@@ -3,7 +3,7 @@
 
 import type { Caller, EncodedTags } from './annotations.ts';
 import { ByteReader, type ByteWriter, byteString, decimalLength, safeBigint } from './bytes.ts';
-import type { LegPosting } from './effects-layout.ts';
+import { type LegPosting, writeLeg } from './effects-layout.ts';
 import { emptyOutcome, type Outcome, type OutcomeAccount, type OutcomeLeg } from './outcome.ts';
 import type { PostedColumns } from './posted-columns.ts';
 import { bytesField, numberField, textBytes, writeHeader, writeNumber, writeText, writeTime } from './protobuf-fields.ts';
@@ -42,27 +42,54 @@ export function writePostedTransaction(writer: ByteWriter, { bytes, flags, field
 }
 
 export function transferMutations(posted: PostedColumns, row: number): TransferMutation[] {
+  const mutations = annotationMutations(posted, row);
+  const endLeg = posted.firstLeg[row + 1] as number;
+  for (let leg = posted.firstLeg[row] as number; leg < endLeg; leg++) {
+    const { from, to, amount, previousOfFrom, previousOfTo, checkOfFrom, checkOfTo } = legFields(posted, leg, endLeg);
+    mutations.push({
+      kind: 'leg',
+      isReversal: false,
+      from,
+      to,
+      amount: BigInt(amount),
+      previousOfFrom,
+      previousOfTo,
+      checkOfFrom: checkOfFrom >>> 0,
+      checkOfTo: checkOfTo >>> 0,
+    });
+  }
+  return mutations;
+}
+
+/** The mutations that precede the legs. */
+export function annotationMutations(posted: PostedColumns, row: number): TransferMutation[] {
   const time = posted.effectiveAt(row);
   const tags = tagsOf(posted, row);
   const mutations: TransferMutation[] = time === undefined ? [] : [{ kind: 'date', time }];
   if (tags !== '') mutations.push({ kind: 'tags', tags });
-  const endLeg = posted.firstLeg[row + 1] as number;
-  for (let leg = posted.firstLeg[row] as number; leg < endLeg; leg++) {
-    const from = posted.from[leg] as number;
-    const to = posted.to[leg] as number;
-    mutations.push({
-      kind: 'leg',
-      isReversal: false,
-      from: posted.payerOf(leg),
-      to: posted.payeeOf(leg),
-      amount: BigInt(posted.amounts[leg] as number),
-      previousOfFrom: posted.previousOffsets[from] as number,
-      previousOfTo: posted.previousOffsets[to] as number,
-      checkOfFrom: balanceAfter(posted, { leg, endLeg, account: from }) >>> 0,
-      checkOfTo: balanceAfter(posted, { leg, endLeg, account: to }) >>> 0,
-    });
-  }
   return mutations;
+}
+
+/** Writes the legs of `transferMutations`, without a `bigint`. */
+export function writeTransferLegs(writer: ByteWriter, posted: PostedColumns, row: number): void {
+  const endLeg = posted.firstLeg[row + 1] as number;
+  for (let leg = posted.firstLeg[row] as number; leg < endLeg; leg++) writeLeg(writer, legFields(posted, leg, endLeg));
+}
+
+/** The checks are signed, because V8 allocates memory to store a number of 2^31 or more. */
+function legFields(posted: PostedColumns, leg: number, endLeg: number) {
+  const from = posted.from[leg] as number;
+  const to = posted.to[leg] as number;
+  return {
+    isReversal: false,
+    from: posted.payerOf(leg),
+    to: posted.payeeOf(leg),
+    amount: posted.amounts[leg] as number,
+    previousOfFrom: posted.previousOffsets[from] as number,
+    previousOfTo: posted.previousOffsets[to] as number,
+    checkOfFrom: balanceAfter(posted, { leg, endLeg, account: from }) | 0,
+    checkOfTo: balanceAfter(posted, { leg, endLeg, account: to }) | 0,
+  };
 }
 
 /** The balance of an account after a leg. It undoes the later legs of the row. */

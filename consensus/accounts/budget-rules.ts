@@ -2,7 +2,7 @@
 // hold frees. docs/internals/accounts.md has the invariants.
 import { type Budget, budgetText, type PeriodAmounts, periodAmounts } from '#model/budget.js';
 import { AMOUNT_MAX, type ByteString, type Decline } from '../vocabulary/accounts.ts';
-import { type Budgets, type Count, isBudgeted, type Membership, NO_BUDGETS, periodsOf } from './budgets.ts';
+import { type Budgets, type Count, type Membership, NO_BUDGETS, periodsOf } from './budgets.ts';
 import type { Calendar } from './calendar.ts';
 import type { AccountState, Draft, DraftAccount } from './draft.ts';
 import { checkMovement, clamp } from './movement-checks.ts';
@@ -10,6 +10,18 @@ import { declined, type Failure, type OperationOf, type RuleContext } from './ru
 
 /** What the earlier sources of a leg will spend, by the number of a budget's owner. */
 export type Planned = Map<number, bigint>;
+
+/** A payer or a group, as far as spending needs it. */
+export type Spender = Pick<AccountState, 'number' | 'settings'>;
+
+/** The part of a `RuleContext` that spending needs. The fast path has a smaller draft, and runs the same rules. */
+export interface SpendingContext<Account extends Spender> extends Pick<RuleContext, 'calendar' | 'isPaused'> {
+  readonly draft: {
+    readonly offset: number;
+    peekAt(number: number): Account;
+    setCounts(owner: Account, counts: readonly Count[]): void;
+  };
+}
 
 /** What is used in the current periods. */
 export function usedOf({ budget, counts }: Budgets, calendar: Calendar): PeriodAmounts | undefined {
@@ -25,20 +37,25 @@ function usedNow({ period, start, used }: Count, { timeZone }: Budget, calendar:
 }
 
 /** Only a later period resets a count, so no date is spent twice. */
-function advanced(count: Count, { timeZone }: Budget, { calendar, draft }: RuleContext): Count {
+function advanced(count: Count, { timeZone }: Budget, { calendar, draft }: SpendingContext<Spender>): Count {
   const { period } = count;
   const start = calendar.startOf(period, timeZone);
   return start > count.start ? { period, start, since: draft.offset, used: 0n } : count;
 }
 
 /** The payer and its groups, as far as they have a budget. */
-function ownersOf(payer: AccountState, draft: Draft): AccountState[] {
-  const accounts = [payer, ...payer.settings.budgets.groups.map(({ account }) => draft.peekAt(account))];
-  return accounts.filter(({ settings }) => settings.budgets.budget !== null);
+function ownersOf<Account extends Spender>(payer: Account, { draft }: SpendingContext<Account>): Account[] {
+  const { budget, groups } = payer.settings.budgets;
+  const owners = budget === null ? [] : [payer];
+  for (const { account } of groups) {
+    const group = draft.peekAt(account);
+    if (group.settings.budgets.budget !== null) owners.push(group);
+  }
+  return owners;
 }
 
 /** How much of `amount` the budget of one account allows. */
-function roomIn({ number, settings }: AccountState, amount: bigint, calendar: Calendar, planned?: Planned): bigint {
+function roomIn({ number, settings }: Spender, amount: bigint, calendar: Calendar, planned?: Planned): bigint {
   const budget = settings.budgets.budget as Budget;
   let room = amount;
   for (const count of settings.budgets.counts)
@@ -47,12 +64,17 @@ function roomIn({ number, settings }: AccountState, amount: bigint, calendar: Ca
 }
 
 /** During the pause after a restore, budgets neither decline nor reduce anything. */
-function limitingOwnersOf(payer: AccountState, { draft, isPaused }: RuleContext): AccountState[] {
-  return isPaused || !isBudgeted(payer.settings.budgets) ? [] : ownersOf(payer, draft);
+function limitingOwnersOf<Account extends Spender>(payer: Account, context: SpendingContext<Account>): Account[] {
+  return context.isPaused ? [] : ownersOf(payer, context);
 }
 
 /** How much of `amount` the budgets of the payer and its groups allow. */
-export function withinBudgets(payer: AccountState, amount: bigint, context: RuleContext, planned?: Planned): bigint {
+export function withinBudgets<Account extends Spender>(
+  payer: Account,
+  amount: bigint,
+  context: SpendingContext<Account>,
+  planned?: Planned,
+): bigint {
   return limitingOwnersOf(payer, context).reduce((room, owner) => roomIn(owner, room, context.calendar, planned), amount);
 }
 
@@ -75,9 +97,8 @@ export function checkSpending(from: DraftAccount, to: DraftAccount, amount: bigi
 }
 
 /** Counts the amount against the budgets of the payer and its groups. Even zero advances their periods. */
-export function countSpending(payer: DraftAccount, amount: bigint, context: RuleContext): void {
-  if (!isBudgeted(payer.settings.budgets)) return;
-  for (const owner of ownersOf(payer, context.draft)) {
+export function countSpending<Account extends Spender>(payer: Account, amount: bigint, context: SpendingContext<Account>): void {
+  for (const owner of ownersOf(payer, context)) {
     const { budget, counts } = owner.settings.budgets;
     const after = counts.map((before) => {
       const { period, start, since, used } = advanced(before, budget as Budget, context);
@@ -85,6 +106,11 @@ export function countSpending(payer: DraftAccount, amount: bigint, context: Rule
     });
     context.draft.setCounts(owner, after);
   }
+}
+
+/** Unlike a hold, a leg of zero cannot grow later, so it changes no count. */
+export function countLeg<Account extends Spender>(payer: Account, amount: bigint, context: SpendingContext<Account>): void {
+  if (amount > 0n) countSpending(payer, amount, context);
 }
 
 /** The budgets of a new account. */

@@ -1,7 +1,7 @@
 // The part of an account's settings that has its budget, its counts and its groups (log/FORMAT.md, "Budgets").
 // budget-rules.ts decides how they change.
-import { BUDGET_PERIODS, type Budget, type BudgetPeriod, budgetOfFields, budgetText } from '#model/budget.js';
-import { ByteReader, ByteWriter, byteString } from '#model/bytes.js';
+import { BUDGET_PERIODS, type Budget, type BudgetPeriod, budgetText } from '#model/budget.js';
+import { ByteReader, ByteWriter, byteString, safeBigint } from '#model/bytes.js';
 import type { ByteString } from '../vocabulary/accounts.ts';
 import { assert } from '../vocabulary/assert.ts';
 
@@ -34,8 +34,11 @@ export interface Budgets {
 
 export const NO_BUDGETS: Budgets = { budget: null, counts: [], groups: [], budgetAtOpening: '', groupsAtOpening: [] };
 
-/** The position of the counts in the section. Their length precedes them. */
-export const COUNTS_AT = 3;
+/** The encoded size of a count. */
+export const COUNT_BYTES = 4 + 6 + 16;
+
+const COMMA = 0x2c;
+const DIGIT_ZERO = 0x30;
 
 const writer = new ByteWriter();
 
@@ -65,12 +68,16 @@ export function encodeBudgets(budgets: Budgets): ByteString {
   return byteString(writer.take());
 }
 
-export function encodeCounts(counts: readonly Count[]): ByteString {
+export function writeCounts(target: ByteWriter, counts: readonly Count[]): void {
   for (const { start, since, used } of counts) {
-    writer.u32(start);
-    writer.u48(since);
-    writer.u128(used);
+    target.u32(start);
+    target.u48(since);
+    target.u128(used);
   }
+}
+
+export function encodeCounts(counts: readonly Count[]): ByteString {
+  writeCounts(writer, counts);
   const start = writer.end();
   return byteString(writer.buffer, start, writer.position);
 }
@@ -80,9 +87,21 @@ export function readBudgets(reader: ByteReader): Budgets {
   reader.u16();
   const countBytes = reader.u8();
   const counted = new ByteReader(reader.bytes, reader.advance(countBytes), reader.at);
-  const text = reader.raw(reader.u8());
-  const budget = text === '' ? null : budgetOfFields(text.split(','), (digits) => BigInt(digits));
-  const counts = periodsOf(budget).map((period) => ({ period, start: counted.u32() | 0, since: counted.u48(), used: counted.u128() }));
+  const textBytes = reader.u8();
+  const textEnd = reader.at + textBytes;
+  const counts: Count[] = [];
+  let budget: { -readonly [Field in keyof Budget]: Budget[Field] } | null = null;
+  // Every payment reads the text, and `split` would take longer than all of its rules.
+  if (textBytes > 0) {
+    budget = {} as Budget;
+    for (const period of BUDGET_PERIODS) {
+      const amount = readAmount(reader);
+      if (amount === undefined) continue;
+      budget[period] = amount;
+      counts.push({ period, start: counted.u32() | 0, since: counted.u48(), used: counted.u128() });
+    }
+    budget.timeZone = reader.raw(textEnd - reader.at);
+  }
   assert(counted.isAtEnd, 'a budget has one count for each amount');
   const budgetAtOpening = reader.raw(reader.u8());
   const groups: Membership[] = [];
@@ -90,6 +109,17 @@ export function readBudgets(reader: ByteReader): Budgets {
   const groupsAtOpening: number[] = [];
   for (let left = reader.u8(); left > 0; left--) groupsAtOpening.push(reader.u32());
   return { budget, counts, groups, budgetAtOpening, groupsAtOpening };
+}
+
+/** Reads an amount of a `budgetText`, which may be empty, and the comma after it. */
+function readAmount(reader: ByteReader): bigint | undefined {
+  const { bytes, at: start } = reader;
+  let end = start;
+  let value = 0;
+  for (; end < bytes.length && bytes[end] !== COMMA; end++) value = 10 * value + ((bytes[end] as number) - DIGIT_ZERO);
+  reader.advance(end + 1 - start);
+  if (end === start) return undefined;
+  return value <= Number.MAX_SAFE_INTEGER ? safeBigint(value) : BigInt(byteString(bytes, start, end));
 }
 
 /** The kinds of period for which the budget has an amount. */

@@ -24,6 +24,9 @@ export class Calendar {
   /** Milliseconds since 1970. */
   readonly time: number;
   readonly #zones: Zones;
+  /** The zone that was used last, and its local date. A payment needs it several times. */
+  #zone: string | undefined;
+  #date = 0;
 
   constructor(time: number, zones: Zones) {
     this.time = Math.min(time, TIME_MAX);
@@ -36,8 +39,12 @@ export class Calendar {
 
   /** The first local date of the current period, in days since 1970. */
   startOf(period: BudgetPeriod, zone: string): number {
-    const offsetMs = zone === DEFAULT_TIME_ZONE ? 0 : (this.#zones(zone)?.(this.time) ?? FALLBACK_OFFSET_MS);
-    const date = Math.floor((this.time + offsetMs) / DAY_MS);
+    if (zone !== this.#zone) {
+      const offsetMs = zone === DEFAULT_TIME_ZONE ? 0 : (this.#zones(zone)?.(this.time) ?? FALLBACK_OFFSET_MS);
+      this.#zone = zone;
+      this.#date = Math.floor((this.time + offsetMs) / DAY_MS);
+    }
+    const date = this.#date;
     if (period === 'day') return date;
     return date - (period === 'week' ? (date + DAYS_AFTER_MONDAY) % 7 : daysSinceFirstOfMonth(date));
   }

@@ -2,7 +2,7 @@
 import type { LegSource } from '#model/account-operations.gen.js';
 import type { ByteString, Decline, Right } from '../vocabulary/accounts.ts';
 import { defined } from '../vocabulary/assert.ts';
-import { checkBudgets, checkSpending, countSpending, type Planned, plan, withinBudgets } from './budget-rules.ts';
+import { checkBudgets, checkSpending, countLeg, type Planned, plan, withinBudgets } from './budget-rules.ts';
 import type { AccountState, DraftAccount } from './draft.ts';
 import type { Grant } from './grant.ts';
 import { checkRight, type Violation } from './grant-checks.ts';
@@ -44,7 +44,7 @@ function transfer(leg: OperationOf<'leg'>, context: RuleContext): Failure | unde
   const failure = leg.force ? checkMovement(from, to, least, { force: true, grant }) : checkSpending(from, to, least, context);
   if (failure !== undefined) return failure;
   draft.post(from, to, amount, { isForced: leg.force });
-  if (!leg.force && amount > 0n) countSpending(from, amount, context);
+  if (!leg.force) countLeg(from, amount, context);
   return undefined;
 }
 
@@ -83,7 +83,7 @@ function draw(leg: OperationOf<'leg'>, sources: readonly LegSource[], context: R
     const failure = checkMovement(from, to, amount);
     if (failure !== undefined) return decline(failure, id);
     draft.post(from, to, amount);
-    countSpending(from, amount, context);
+    countLeg(from, amount, context);
   }
   return undefined;
 }

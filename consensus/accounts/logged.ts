@@ -6,10 +6,14 @@ import { ByteWriter, bytesOf } from '#model/bytes.js';
 import { beginEffects, EFFECTS_HEADER_BYTES, endEffects } from '#model/effects-layout.js';
 import { emptyOutcome, NONE, type Outcome, writeAnnotations, writeMovements } from '#model/outcome.js';
 import { writeHeader } from '#model/protobuf-fields.js';
+import { annotationMutations, writeTransferLegs, writeTransferOutcome } from '#model/transfer-expansion.js';
+import type { TransferRow } from '#model/transfer-row.js';
 import type { Decline } from '../vocabulary/accounts.ts';
 import { defined } from '../vocabulary/assert.ts';
-import { type Mutation, REVISION_EXTRA_BYTES, writeMutation } from '../vocabulary/effects.ts';
+import { beginCounts, type Mutation, REVISION_EXTRA_BYTES, writeMutation } from '../vocabulary/effects.ts';
 import type { Key, Submission } from '../vocabulary/types.ts';
+import type { Spender } from './budget-rules.ts';
+import { COUNT_BYTES, writeCounts } from './budgets.ts';
 import { NO_CONTENT } from './derived-records.ts';
 import type { Attempt, Draft } from './draft.ts';
 import type { Hold } from './holds.ts';
@@ -17,6 +21,18 @@ import { draftOutcome, EXPIRY_TYPE, VOID_TYPE, writeBareTransaction } from './ou
 
 export interface Decided extends Submission {
   readonly effects: Uint8Array;
+}
+
+/** A transfer of the fast path that changes counts. */
+export interface CountedTransfer extends Decided {
+  /** The same transfer without its counts, from which the reply is built. It is not logged. */
+  readonly transferRow: TransferRow;
+}
+
+/** The accounts whose counts a transfer changes, with their new settings, and the time at which it was counted. */
+export interface NewCounts {
+  readonly owners: readonly Spender[];
+  readonly time: number;
 }
 
 const writer = new ByteWriter();
@@ -37,6 +53,30 @@ export function acceptedTransaction(submission: Submission, draft: Draft, annota
   if (writer.length === outcomeAt) writeHeader(writer, 5, 0);
   const { key, content, seen, locks, hasDeltas, bytes } = submission;
   return { key, content, seen, locks, isVoid: false, hasDeltas, bytes, effects: takeEffects(outcomeAt), annotationBytes };
+}
+
+/** A transfer row cannot store counts, so this expands it to what `acceptedTransaction` returns for the transfer. */
+export function countedTransfer(
+  { key, content, seen, locks, hasDeltas, bytes }: Submission,
+  transferRow: TransferRow,
+  { owners, time }: NewCounts,
+): CountedTransfer {
+  const posted = transferRow.decode();
+  beginEffects(writer);
+  for (const mutation of annotationMutations(posted, 0)) writeMutation(writer, mutation);
+  writeTransferLegs(writer, posted, 0);
+  for (const { number, settings } of owners) {
+    const { counts } = settings.budgets;
+    beginCounts(writer, number, time, COUNT_BYTES * counts.length);
+    writeCounts(writer, counts);
+  }
+  const outcomeAt = writer.length;
+  writeTransferOutcome(writer, posted, 0);
+  return { key, content, seen, locks, isVoid: false, hasDeltas, bytes, effects: takeEffects(outcomeAt), transferRow };
+}
+
+export function isCountedTransfer(logged: Decided): logged is CountedTransfer {
+  return 'transferRow' in logged;
 }
 
 /** Builds the void for a decline. It has no type, payload or legs, so no reader mistakes it for a payment. */

@@ -1,5 +1,6 @@
 // Numbered records of any length, in pages of typed arrays. They are outside the JavaScript heap, whose limit does not
-// grow with the machine. Written bytes never change, so a reader stays valid after its record is replaced or deleted.
+// grow with the machine. The store never changes written bytes, so a reader stays valid after its record is
+// replaced or deleted.
 import { ByteReader, uint32At } from '#model/bytes.js';
 import { defined } from '../vocabulary/assert.ts';
 

@@ -2,8 +2,8 @@
 // encoding (log/FORMAT.md, "Account effects"), so accounts with equal settings can share one string.
 import { ByteReader, byteString, bytesOf } from '#model/bytes.js';
 import { ACCOUNT_STATUSES, type AccountStatus, type ByteString } from '../vocabulary/accounts.ts';
-import { assert, defined } from '../vocabulary/assert.ts';
-import { type Budgets, COUNTS_AT, type Count, encodeBudgets, encodeCounts, isBudgeted, NO_BUDGETS, readBudgets } from './budgets.ts';
+import { defined } from '../vocabulary/assert.ts';
+import { type Budgets, type Count, encodeBudgets, NO_BUDGETS, readBudgets } from './budgets.ts';
 
 /** Set in the status byte if the settings have a section for budgets. */
 const HAS_BUDGETS = 0x80;
@@ -28,10 +28,7 @@ export interface SettingsFields {
 export interface Settings extends SettingsFields {
   readonly budgets: Budgets;
   readonly encoded: ByteString;
-  /**
-   * `min` and `max` as numbers, or infinite without a limit. Comparisons with safe integers remain exact. With a budget
-   * or a group, `lowest` is positive infinity, so that the fast path leaves every debit to the rules.
-   */
+  /** `min` and `max` as numbers, or infinite without a limit. Comparisons with safe integers remain exact. */
   readonly lowest: number;
   readonly highest: number;
 }
@@ -47,35 +44,22 @@ export function settingsOf(fields: SettingsFields): Settings {
   return withEncoding(fields, budgets, encoded + section + metadata);
 }
 
-/** The settings with other counts for the same budget. */
-export function withCounts(settings: Settings, counts: readonly Count[]): Settings {
-  return withEncoding(settings, { ...settings.budgets, counts }, replaceCounts(settings.encoded, encodeCounts(counts)));
-}
-
 export function hasBudgets(encoded: ByteString): boolean {
   return (encoded.charCodeAt(0) & HAS_BUDGETS) !== 0;
 }
 
-/** Throws unless the new counts have the length of the old ones. */
-export function replaceCounts(encoded: ByteString, counts: ByteString): ByteString {
-  if (!hasBudgets(encoded)) {
-    assert(counts === '', 'an account without a budget has no counts');
-    return encoded;
-  }
-  let at = 1;
-  for (let skipped = 0; skipped < STRINGS; skipped++) at += 1 + encoded.charCodeAt(at);
-  at += COUNTS_AT;
-  assert(encoded.charCodeAt(at - 1) === counts.length, 'an account has the counts of its budget');
-  return encoded.slice(0, at) + counts + encoded.slice(at + counts.length);
-}
-
-function lowestOf(min: bigint | null, budgets: Budgets): number {
-  return isBudgeted(budgets) ? Number.POSITIVE_INFINITY : Number(min ?? Number.NEGATIVE_INFINITY);
+/** Moves a record of `LazySettings` to its counts, and returns their length. It is 0 without a budget. */
+export function seekCounts(record: ByteReader): number {
+  record.u16();
+  if ((record.u8() & HAS_BUDGETS) === 0) return 0;
+  for (let skipped = 0; skipped < STRINGS; skipped++) record.advance(record.u8());
+  record.u16();
+  return record.u8();
 }
 
 function withEncoding(fields: SettingsFields, budgets: Budgets, encoded: ByteString): Settings {
   const { asset, status, min, max, minAtOpening, maxAtOpening, metadata } = fields;
-  const lowest = lowestOf(min, budgets);
+  const lowest = min === null ? Number.NEGATIVE_INFINITY : Number(min);
   const highest = max === null ? Number.POSITIVE_INFINITY : Number(max);
   return { asset, status, min, max, minAtOpening, maxAtOpening, metadata, budgets, encoded, lowest, highest };
 }
@@ -94,15 +78,13 @@ export class LazySettings implements Settings {
   readonly lowest: number;
   readonly highest: number;
   readonly #bytes: Uint8Array;
-  readonly #start: number;
   readonly #metadataAt: number;
   readonly #end: number;
 
-  /** `record` has the encoded settings as a `text`. Its bytes must never change. */
+  /** `record` has the encoded settings as a `text`. Only the bytes of its counts may change later. */
   constructor(record: ByteReader) {
     const length = record.u16();
     this.#bytes = record.bytes;
-    this.#start = record.at;
     this.#end = record.at + length;
     const flags = record.u8();
     this.status = defined(ACCOUNT_STATUSES[flags & ~HAS_BUDGETS], 'the status of an account');
@@ -112,7 +94,7 @@ export class LazySettings implements Settings {
     this.minAtOpening = readLimit(record);
     this.maxAtOpening = readLimit(record);
     this.budgets = (flags & HAS_BUDGETS) === 0 ? NO_BUDGETS : readBudgets(record);
-    this.lowest = lowestOf(this.min, this.budgets);
+    this.lowest = Number(this.min ?? Number.NEGATIVE_INFINITY);
     this.highest = Number(this.max ?? Number.POSITIVE_INFINITY);
     this.#metadataAt = record.at;
   }
@@ -122,7 +104,44 @@ export class LazySettings implements Settings {
   }
 
   get encoded(): ByteString {
-    return byteString(this.#bytes, this.#start, this.#end);
+    return settingsOf(this).encoded;
+  }
+}
+
+/** Settings with other counts for the same budget. Like `LazySettings`, they copy no metadata. */
+export class RecountedSettings implements Settings {
+  readonly asset: ByteString;
+  readonly status: AccountStatus;
+  readonly min: bigint | null;
+  readonly max: bigint | null;
+  readonly minAtOpening: bigint | null;
+  readonly maxAtOpening: bigint | null;
+  readonly budgets: Budgets;
+  readonly lowest: number;
+  readonly highest: number;
+  /** Never of this class, so that the payments of a busy account do not form a chain. */
+  readonly #original: Settings;
+
+  constructor(settings: Settings, counts: readonly Count[]) {
+    const { budget, groups, budgetAtOpening, groupsAtOpening } = settings.budgets;
+    this.asset = settings.asset;
+    this.status = settings.status;
+    this.min = settings.min;
+    this.max = settings.max;
+    this.minAtOpening = settings.minAtOpening;
+    this.maxAtOpening = settings.maxAtOpening;
+    this.budgets = { budget, counts, groups, budgetAtOpening, groupsAtOpening };
+    this.lowest = settings.lowest;
+    this.highest = settings.highest;
+    this.#original = settings instanceof RecountedSettings ? settings.#original : settings;
+  }
+
+  get metadata(): ByteString {
+    return this.#original.metadata;
+  }
+
+  get encoded(): ByteString {
+    return settingsOf(this).encoded;
   }
 }
 

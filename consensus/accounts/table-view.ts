@@ -213,9 +213,14 @@ export class TableView {
     this.#held.add(account, this.#writer.take());
   }
 
+  /** Whether `saveSettings` would save anything. */
+  needsSettings(account: number): boolean {
+    return this.#isReadable(account) && this.#settings.get(account) === undefined;
+  }
+
   /** Called by the table before the settings of the account change. */
   saveSettings(account: number, encoded: ByteString): void {
-    if (!this.#isReadable(account) || this.#settings.get(account) !== undefined) return;
+    if (!this.needsSettings(account)) return;
     this.#writer.text(encoded);
     this.#settings.add(account, this.#writer.take());
   }

@@ -5,6 +5,7 @@
 import { GROUP_MAX } from '#model/groups.js';
 import { type RequestColumns, TRANSFER_LEGS_MAX, type TransferRequest } from '#model/request-columns.js';
 import type { PostedAccount, PostedTransfer } from '#model/transfer-row.js';
+import { isBudgeted } from './budgets.ts';
 import { NO_ACCOUNT } from './id-index.ts';
 import type { NumericAccount } from './numeric-account.ts';
 import type { PendingAccounts } from './pending-accounts.ts';
@@ -35,6 +36,8 @@ export class TransferGroup implements PostedTransfer {
   accountCount = 0;
   readonly from = new Uint8Array(TRANSFER_LEGS_MAX);
   readonly to = new Uint8Array(TRANSFER_LEGS_MAX);
+  /** Whether a payer has a budget or a group. `maybePost` checks no budget. */
+  isBudgeted = false;
   /** The index of the group's first transfer in its columns, and the number of transfers. */
   first = 0;
   count = 0;
@@ -74,6 +77,7 @@ export class TransferGroup implements PostedTransfer {
   maybePost({ legs, firstLeg, endLeg }: TransferRequest, pending: PendingAccounts): boolean {
     this.#posted++;
     this.accountCount = 0;
+    this.isBudgeted = false;
     for (let leg = firstLeg; leg < endLeg; leg++) {
       const payerNumber = this.#payers[leg - this.#firstLeg] as number;
       const payeeNumber = this.#payees[leg - this.#firstLeg] as number;
@@ -84,6 +88,7 @@ export class TransferGroup implements PostedTransfer {
       const payee = this.accounts[to] as AccountCopy;
       const amount = legs.amounts[leg] as number;
       if (!isAllowed(payer, payee, amount)) return false;
+      this.isBudgeted ||= isBudgeted(payer.settings.budgets);
       payer.debits += amount;
       payee.credits += amount;
       this.from[leg - firstLeg] = from;

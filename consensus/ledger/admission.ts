@@ -1,8 +1,9 @@
 // The input and result types of the leader's admission check.
 
 import type { TransferRow } from '#model/transfer-row.js';
+import type { Decided } from '../accounts/logged.ts';
 import type { Decline } from '../vocabulary/accounts.ts';
-import type { NamedKeyRecord, Refusal, Submission, SubmitResult } from '../vocabulary/types.ts';
+import type { NamedKeyRecord, Refusal, SubmitResult } from '../vocabulary/types.ts';
 
 /**
  * The result of a key index lookup for one named key. `appliedOffset` is the ledger's applied offset when the lookup
@@ -32,7 +33,7 @@ type Decision =
   | {
       readonly kind: 'decided';
       readonly offset: number;
-      readonly logged: (Submission & { readonly effects: Uint8Array }) | TransferRow;
+      readonly logged: Decided | TransferRow;
       readonly decline: Decline | undefined;
     }
   /** Decided from committed state alone, so the response can be sent immediately. */

@@ -42,10 +42,13 @@ const KIND_REVOKE = 16;
 const KIND_EXTENDED_GRANT = 17;
 const KIND_STEP = 18;
 const KIND_REFUNDING_GRANT = 19;
-const KIND_COUNTS = 20;
+export const KIND_COUNTS = 20;
 
 /** How much longer a revision is than a change. */
 export const REVISION_EXTRA_BYTES = 24;
+
+/** The positions of the fields of the mutation `counts`. */
+export const COUNTS_FIELD_AT = { account: 1, length: 11, counts: 12 } as const;
 
 export interface PlacedHold {
   /** The 16 bytes of the id's digest. */
@@ -120,10 +123,7 @@ export function writeMutation(writer: ByteWriter, mutation: Mutation): void {
     writer.u32(mutation.account);
     writer.text(mutation.settings);
   } else if (mutation.kind === 'counts') {
-    writer.u8(KIND_COUNTS);
-    writer.u32(mutation.account);
-    writer.u48(mutation.time);
-    writer.u8(mutation.counts.length);
+    beginCounts(writer, mutation.account, mutation.time, mutation.counts.length);
     writer.raw(mutation.counts);
   } else if (mutation.kind === 'hold') {
     const { digest, from, to, amount, expiresAt, id } = mutation.hold;
@@ -161,6 +161,14 @@ export function writeMutation(writer: ByteWriter, mutation: Mutation): void {
     writer.u8(KIND_REVOKE);
     writer.text(mutation.name);
   } else unreachable(mutation);
+}
+
+/** Writes what precedes the counts in their mutation. */
+export function beginCounts(writer: ByteWriter, account: number, time: number, countsBytes: number): void {
+  writer.u8(KIND_COUNTS);
+  writer.u32(account);
+  writer.u48(time);
+  writer.u8(countsBytes);
 }
 
 function writeStep(writer: ByteWriter, step: ReversalStep): void {

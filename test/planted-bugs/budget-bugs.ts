@@ -3,6 +3,9 @@ import type { Bug } from './bug.ts';
 
 const RULES = 'consensus/accounts/budget-rules.js';
 const DRAFT = 'consensus/accounts/draft.js';
+const PENDING = 'consensus/accounts/pending-accounts.js';
+const FAST_PATH =
+  'unit/consensus/accounts/transfer-messages: transfers with budgets get the decisions, the counts and the replies of the general rules';
 const MODEL = 'unit/consensus/ledger/budget-model: budgets behave as the model, and every node stores the same counts';
 
 export const BUDGET_BUGS = {
@@ -30,8 +33,8 @@ export const BUDGET_BUGS = {
   },
   'pending-group-not-counted': {
     story: 'Concurrent payments of two members each see the whole room of their group.',
-    file: 'consensus/accounts/pending-accounts.js',
-    find: 'this.#accounts.supersede(group.number, group, offset);',
+    file: PENDING,
+    find: 'this.#addCounts(draft.groups.values(), offset);',
     replace: ';',
     simulator: ['accounts'],
     chaos: { anomalies: ['limit-exceeded'], hasAssertions: false },
@@ -46,10 +49,38 @@ export const BUDGET_BUGS = {
   },
   'budget-on-fast-path': {
     story: 'A plain transfer is admitted from its columns, where no budget is checked.',
-    file: 'consensus/accounts/settings.js',
-    find: 'isBudgeted(budgets) ? Number.POSITIVE_INFINITY',
-    replace: 'false ? 0',
+    file: 'consensus/accounts/transfer-group.js',
+    find: 'isBudgeted(payer.settings.budgets)',
+    replace: 'false',
     unit: MODEL,
+  },
+  'fast-path-checks-the-last-payer': {
+    story: 'A transfer counts against no budget if the payer of its last leg has none.',
+    file: 'consensus/accounts/transfer-group.js',
+    find: 'this.isBudgeted ||=',
+    replace: 'this.isBudgeted =',
+    unit: FAST_PATH,
+  },
+  'fast-path-forgets-pending-counts': {
+    story: 'Concurrent plain transfers each see the whole room of their budgets.',
+    file: PENDING,
+    find: 'this.#addCounts(owners, offset);',
+    replace: '',
+    unit: FAST_PATH,
+  },
+  'fast-path-forgets-earlier-legs': {
+    story: 'Each leg of a transfer spends the whole room of a shared group.',
+    file: 'consensus/accounts/transfer-counts.js',
+    find: 'this.#copies.push(copy);',
+    replace: '',
+    unit: FAST_PATH,
+  },
+  'pending-counts-hide-an-update': {
+    story: 'While a payment is pending, a later change of its budget has no effect.',
+    file: PENDING,
+    find: 'isOutdated ? undefined :',
+    replace: 'false ? undefined :',
+    unit: FAST_PATH,
   },
   'exact-fit-declined': {
     story: 'A payment of exactly what a budget leaves is declined.',
@@ -78,12 +109,12 @@ export const BUDGET_BUGS = {
     file: 'consensus/accounts/snapshot-records.js',
     find: 'row.settings = group.settings;',
     replace:
-      'row.settings = withCounts(decodeSettings(group.settings), decodeSettings(group.settings).budgets.counts.map((one) => ({ ...one, used: 0n }))).encoded;',
+      'row.settings = new RecountedSettings(decodeSettings(group.settings), decodeSettings(group.settings).budgets.counts.map((one) => ({ ...one, used: 0n }))).encoded;',
     also: [
       {
         file: 'consensus/accounts/snapshot-records.js',
         find: 'import { assetOf }',
-        replace: 'import { assetOf, decodeSettings, withCounts }',
+        replace: 'import { assetOf, decodeSettings, RecountedSettings }',
       },
     ],
     simulator: ['accounts'],

@@ -114,8 +114,8 @@ export const GROUP_BUGS = {
   'run-continues-after-a-decline': {
     story: 'A run skips a transfer that the rules must decide, so later results go to the wrong transfers.',
     file: ADMISSION,
-    find: 'if (row === undefined)\n                break;',
-    replace: 'if (row === undefined) continue;',
+    find: 'if (logged === undefined)\n                break;',
+    replace: 'if (logged === undefined) continue;',
     unit: RUNS,
   },
   'run-reveals-balances': {

@@ -34,6 +34,10 @@ const HOT = ['user:0', 'user:1', ...SHOPS];
 const LARGE_AMOUNTS = [2n ** 31n, 2n ** 32n + 5n, 10n ** 15n - 1n, 10n ** 15n, 2n ** 52n, 2n ** 64n];
 const TAGS = [encodeTags([{ name: byteStringOf('é'), value: byteStringOf('€') }]), encodeTags([{ name: 'order', value: 'v'.repeat(128) }])];
 const SCOPE = 'checkout';
+const HOUR_MS = 3_600_000;
+const ZONES = ['UTC', 'Asia/Tokyo', 'America/St_Johns'];
+/** The accounts that may be groups. All but the first also pay and receive. */
+const GROUPS = ['family', 'user:0', 'user:2', 'shop:1', 'late:1'];
 
 type Fields = RequestFields & { readonly commitBefore?: number | undefined };
 
@@ -52,7 +56,9 @@ export type HistoryEvent =
   | { readonly kind: 'lose-leadership'; readonly count: number }
   /** Moves the memtable to the key index. */
   | { readonly kind: 'flush' }
-  /** Raises the cluster format from 2 to 3. */
+  /** Begins or ends the pause after a restore. */
+  | { readonly kind: 'pause'; readonly isPaused: boolean }
+  /** Raises the cluster format from 2. */
   | { readonly kind: 'finalize' };
 
 export const hex = (bytes: Uint8Array | undefined): string => Buffer.from(bytes ?? []).toString('hex');
@@ -81,6 +87,14 @@ export class RandomRequests {
     const dated = { kind: 'leg', from: 'x', to: 'y', amount: 1n, upTo: false } as const;
     const operations = [this.#grant(), open('x', null), open('y', null), dated];
     return encodeTransaction({ ...this.#fields(operations), annotations: { effectiveAt: START_MS, tags: '' } });
+  }
+
+  /** Needs cluster format 6. From here on, the transactions that are not transfers also change budgets and groups. */
+  firstBudgets(): Uint8Array {
+    this.format = 6;
+    const family = { ...open('family', 0n), budget: { day: 600n, month: 2n ** 70n, timeZone: 'Asia/Tokyo' } };
+    const members = USERS.slice(0, 24).map((id) => ({ ...update(id), budgetGroups: ['family'] }));
+    return encodeTransaction(this.#fields([family, ...members, ...[...HOT, ...USERS.slice(20, 28)].map((id) => this.#budget(id))]));
   }
 
   /** `otherShare` is the fraction of transactions that are not transfers. */
@@ -166,12 +180,12 @@ export class RandomRequests {
     const random = this.#random;
     const hold = byteStringOf(`own:höld-${random.integer(1, 12)}`);
     const { from, to, amount } = this.#leg();
-    const update = { kind: 'update', id: to, min: undefined, max: undefined, status: undefined, metadata: undefined } as const;
+    if (this.format === 6 && random.chance(0.3)) return random.pick([this.#budget(from), this.#budget('family'), this.#groups(from)]);
     const all: WireAccountOperation[] = [
       { ...open(`late:${random.integer(1, 4)}`, null), asset: random.pick(['EUR/2', 'EUR/2', byteStringOf('₹/2')]) },
-      { ...update, min: random.pick([null, -20n, 0n, 20n]) },
-      { ...update, max: random.pick([null, 30n, 80n]) },
-      { ...update, status: random.pick(['open', 'open', 'frozen'] as const) },
+      { ...update(to), min: random.pick([null, -20n, 0n, 20n]) },
+      { ...update(to), max: random.pick([null, 30n, 80n]) },
+      { ...update(to), status: random.pick(['open', 'open', 'frozen'] as const) },
       { kind: 'hold', hold, from, to, amount, expiresInMs: undefined },
       { kind: 'capture', hold, amount: undefined, keepRest: false },
       { kind: 'release', hold },
@@ -185,6 +199,18 @@ export class RandomRequests {
       { kind: 'revoke', name: SCOPE },
       { kind: 'closePeriod', before },
     ]);
+  }
+
+  #budget(id: string): WireAccountOperation {
+    const random = this.#random;
+    const amount = BigInt(random.integer(0, id === 'family' ? 900 : 150));
+    const amounts = random.pick([{ day: amount }, { week: 3n * amount }, { day: amount, week: 4n * amount, month: 2n ** 53n + 1n }]);
+    return { ...update(id), budget: random.chance(0.1) ? null : { ...amounts, timeZone: random.pick(ZONES) } };
+  }
+
+  #groups(id: string): WireAccountOperation {
+    const others = this.#random.shuffle(GROUPS.filter((group) => group !== id));
+    return { ...update(id), budgetGroups: others.slice(0, this.#random.integer(0, 4)) };
   }
 
   #grant(): WireAccountOperation {
@@ -209,6 +235,10 @@ function open(id: string, min: bigint | null): Extract<WireAccountOperation, { k
   return { kind: 'open', id, asset: 'EUR/2', min, max: null, metadata: '{}' };
 }
 
+function update(id: string): Extract<WireAccountOperation, { kind: 'update' }> {
+  return { kind: 'update', id, min: undefined, max: undefined, status: undefined, metadata: undefined };
+}
+
 /** A transaction without its tag and length. */
 export function bodyOf(transaction: Uint8Array): Uint8Array {
   return transaction.subarray(transaction.findIndex((byte, at) => at > 0 && byte < 0x80) + 1);
@@ -227,11 +257,14 @@ export function mutated(transaction: Uint8Array, random: Random): Uint8Array {
   return field15(Uint8Array.from(body));
 }
 
-/** Begins in cluster format 2, in which some histories stay for a few messages. Stream 0 is not scoped. */
-export function* randomHistory(random: Random, messages: number): Generator<HistoryEvent> {
+/**
+ * Begins in cluster format 2, in which some histories stay for a few messages. Stream 0 is not scoped. With budgets,
+ * days pass, and the partition is sometimes paused.
+ */
+export function* randomHistory(random: Random, messages: number, { hasBudgets = false } = {}): Generator<HistoryEvent> {
   const requests = new RandomRequests(random.fork('requests'));
   const admit = (stream: number, count: number): HistoryEvent => {
-    requests.timestamp += EVENT_MS;
+    requests.timestamp += requests.format === 6 && random.chance(0.3) ? HOUR_MS * random.pick([5, 24, 24, 200]) : EVENT_MS;
     return { kind: 'admit', stream, count, timestamp: requests.timestamp };
   };
   const commitNow = (transactions: Uint8Array[]): HistoryEvent[] => [
@@ -247,7 +280,9 @@ export function* randomHistory(random: Random, messages: number): Generator<Hist
       requests.format = 3;
       yield { kind: 'finalize' };
       yield* commitNow([requests.firstGrant()]);
+      if (hasBudgets) yield* commitNow([requests.firstBudgets()]);
     }
+    if (requests.format === 6) yield { kind: 'pause', isPaused: random.chance(0.15) };
     const stream = random.pick(requests.format < 3 ? [0] : [0, 0, 1]);
     const otherShare = random.pick([0, 0.05, 0.3]);
     const transactions = Array.from({ length: random.pick([1, 5, 40, 128, 129, 300]) }, () => requests.next(otherShare));
@@ -320,6 +355,7 @@ export class MessageLeader {
   readonly ledger: Ledger;
   readonly #implementation: Implementation;
   #format = 2;
+  isPaused = false;
   readonly #index = new Map<string, NamedKeyRecord>();
   readonly #streams: readonly Waiting[][] = [[], []];
   readonly #pending: BatchItem[] = [];
@@ -327,7 +363,7 @@ export class MessageLeader {
   /** `seed` is that of the ledger's hash tables. */
   constructor(implementation: Implementation, seed: number) {
     this.#implementation = implementation;
-    this.ledger = implementation.createLedger({ limits: MESSAGE_LIMITS, namedKeysIndexedThrough: 0, seed });
+    this.ledger = implementation.createLedger({ limits: MESSAGE_LIMITS, namedKeysIndexedThrough: 0, seed, isPaused: () => this.isPaused });
     logInFormat2(this.ledger, () => this.#format === 2);
   }
 
@@ -338,6 +374,7 @@ export class MessageLeader {
     }
     if (event.kind === 'receive') this.#streams[event.stream]?.push(...this.#receive(event.message));
     else if (event.kind === 'finalize') this.#format = 3;
+    else if (event.kind === 'pause') this.isPaused = event.isPaused;
     else if (event.kind === 'flush') this.#flush();
     else {
       const items = this.#pending.splice(0, event.count);

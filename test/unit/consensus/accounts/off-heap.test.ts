@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { bytesOf } from '#model/bytes.js';
 import { AccountBook } from '../../../../consensus/accounts/account-book.ts';
+import { encodeCounts, NO_BUDGETS } from '../../../../consensus/accounts/budgets.ts';
 import { type Hold, HoldTable } from '../../../../consensus/accounts/holds.ts';
 import { itemsOf, RecordStore } from '../../../../consensus/accounts/record-store.ts';
 import { settingsOf } from '../../../../consensus/accounts/settings.ts';
@@ -137,4 +138,24 @@ test('lazy settings and views keep their values after the account is updated', (
   for (let number = 1; number <= 20; number++) table.update(0, versionOf(number).encoded);
   assert.deepEqual({ ...settings, metadata: settings.metadata, encoded: settings.encoded }, versionOf(0));
   assert.deepEqual([view.read(0).settings, table.read(0).settings, table.assetOf(0)], [versionOf(0), versionOf(20), 'EUR/2']);
+});
+
+test('lazy settings and views keep their counts after the table overwrites them, and other lengths are refused', () => {
+  const { table } = new AccountBook();
+  const fields = { asset: 'EUR/2', status: 'open', min: 0n, max: null, minAtOpening: 0n, maxAtOpening: null, metadata: '{}' } as const;
+  // The amounts are on both sides of the largest safe integer.
+  const budget = { day: 2n ** 53n - 1n, month: 2n ** 53n + 1n, timeZone: 'Asia/Tokyo' };
+  const countsOf = (used: bigint) => (['day', 'month'] as const).map((period) => ({ period, start: 1, since: 2, used }));
+  const versionOf = (used: bigint) => settingsOf({ ...fields, budgets: { ...NO_BUDGETS, budget, counts: countsOf(used) } });
+  const versions = [versionOf(0n), settingsOf(fields), settingsOf({ ...fields, metadata: 'x'.repeat(200) })];
+  for (const [at, { encoded }] of versions.entries())
+    table.add({ id: `${at}`, settings: encoded, debits: 0n, credits: 0n, lastOffset: 0, transactions: 0, openedAt: 1 });
+  const [settings, view, memoryBytes] = [table.settingsOf(0), table.openView(), table.memoryBytes];
+  const setCounts = (account: number, counts: string) => table.setCounts(account, bytesOf(`.${counts}.`), 1, 1 + counts.length);
+  for (const used of [1n, 2n ** 128n - 1n]) setCounts(0, encodeCounts(countsOf(used)));
+  for (const account of [1, 2]) setCounts(account, '');
+  for (const account of [0, 1, 2]) assert.throws(() => setCounts(account, encodeCounts(countsOf(3n).slice(1))), /the counts of its budget/);
+  assert.deepEqual({ ...settings, metadata: settings.metadata, encoded: settings.encoded }, versionOf(0n));
+  assert.deepEqual([view.read(0).settings, table.read(0).settings], [versionOf(0n), versionOf(2n ** 128n - 1n)]);
+  assert.equal(table.memoryBytes, memoryBytes);
 });

@@ -101,20 +101,20 @@ test('a decline names a group only to callers that may read it', () => {
   }
 });
 
-test('only the debits of an account with a budget or a group leave the fast path', () => {
+test('only the debits of an account with a budget or a group need a general row', () => {
   const leader = leaderOf();
-  const isFast = (key: string, from: string, to: string): boolean => {
+  const isCompact = (key: string, from: string, to: string): boolean => {
     leader.post(key, [leg(from, to, 1n)], 'pending');
     return lastRow(leader) instanceof TransferRow;
   };
   assert.deepEqual(
-    [isFast('a', 'shop', 'card'), isFast('b', 'shop', 'family'), isFast('c', 'card', 'shop'), isFast('d', 'family', 'shop')],
+    [isCompact('a', 'shop', 'card'), isCompact('b', 'shop', 'family'), isCompact('c', 'card', 'shop'), isCompact('d', 'family', 'shop')],
     [true, true, false, false],
   );
   leader.post('set', [update('other', { budget: { day: 1n } })], 'pending');
-  assert.equal(isFast('pending', 'other', 'shop'), false);
+  assert.equal(isCompact('pending', 'other', 'shop'), false);
   leader.post('removed', [update('other', { budget: null })]);
-  assert.equal(isFast('removed-pay', 'other', 'shop'), true);
+  assert.equal(isCompact('removed-pay', 'other', 'shop'), true);
 });
 
 test('a pending count of a group survives the pending transfer rows that credit it', () => {

@@ -110,18 +110,18 @@ function interceptLedger(admitting: Admitting): { ledger: Ledger | undefined; re
   return seen;
 }
 
-async function playHistory(leader: Leader, random: Random): Promise<void> {
+async function playHistory(leader: Leader, random: Random, options: { hasBudgets: boolean }): Promise<void> {
   const { cluster } = leader;
   const damage = random.fork('damage');
   leader.submit(0, { transactions: [payment('needs format 3', 0)] });
   let received = 0;
-  for (const event of randomHistory(random, MESSAGES)) {
+  for (const event of randomHistory(random, MESSAGES, options)) {
     if (event.kind === 'receive') {
       // The first messages open the accounts.
-      const share = ++received > 2 ? 0.03 : 0;
+      const share = ++received > (options.hasBudgets ? 3 : 2) ? 0.03 : 0;
       const transactions = event.message.transactions.map((bytes) => (damage.chance(share) ? mutated(bytes, damage) : bytes));
       leader.submit(event.stream, { ...event.message, transactions });
-    } else if (event.kind === 'finalize') cluster.clusterFormat = () => 3;
+    } else if (event.kind === 'finalize') cluster.clusterFormat = () => (options.hasBudgets ? 6 : 3);
     else if (event.kind === 'commit') await leader.answered();
     else if (event.kind === 'lose-leadership') await leader.restart();
     else if (event.kind === 'admit' && event.count > 50) await cluster.time.pass(10);
@@ -153,7 +153,7 @@ async function play(seed: number, admitting: Admitting) {
   const appends = mock.method(log, 'append');
   try {
     await cluster.startAll(2);
-    await playHistory(leader, new Random(seed));
+    await playHistory(leader, new Random(seed), { hasBudgets: seed % 2 === 0 });
     const tables = (intercepted.ledger ?? assert.fail('no transfer was submitted')).dumpTables();
     const state = Array.from(encodeTables(tables), hex);
     tables.release();
