@@ -9,6 +9,7 @@ import type {
   AccountTree,
   AccountTreeChild,
 } from '@ledgerline/client';
+import { ACCOUNT_SCANS_MAX } from '../../../consensus/vocabulary/limits.ts';
 import { decimalText } from '../../../rpc/formats/amounts.ts';
 import type { Column } from '../../../rpc/formats/statement-csv.ts';
 import { type TimeZone, timeText } from '../../../rpc/formats/time-zone.ts';
@@ -29,6 +30,8 @@ import { withReport } from './report.ts';
 
 /** The largest page that the SDK allows. */
 const TREE_CHILDREN_MAX = 1_000;
+/** The reads of holds in flight. Each is a scan, and most of a node's scans are left to other clients. */
+const HOLD_READS_MAX = ACCOUNT_SCANS_MAX / 4;
 
 interface Past {
   readonly asOf: number | Date | undefined;
@@ -128,12 +131,14 @@ export async function runShow(args: ArgumentsOf<typeof SHOW>, context: CommandCo
 
 async function showCurrent({ accounts, render, signal, timeZone }: AccountsContext, ids: readonly string[]): Promise<readonly Account[]> {
   const rows: (Account & { readonly holds: readonly AccountHold[] })[] = [];
-  for (const account of await accounts.get(ids, { signal })) {
-    if (account === undefined) continue;
+  // An account that holds nothing can still have a hold of zero.
+  const withHolds = async (account: Account) => {
     const holds: AccountHold[] = [];
     for await (const hold of accounts.holds(account.id, { signal })) holds.push(hold);
-    rows.push({ ...account, holds });
-  }
+    return { ...account, holds };
+  };
+  const found = (await accounts.get(ids, { signal })).filter((account) => account !== undefined);
+  while (found.length > 0) rows.push(...(await Promise.all(found.splice(0, HOLD_READS_MAX).map(withHolds))));
   await printListing(render, rows, {
     columns: DETAIL_COLUMNS,
     json: (row) => ({ ...row, holds: row.holds.map(({ cursor: _, ...hold }) => ({ ...hold, expiresAt: hold.expiresAt ?? null })) }),

@@ -283,6 +283,18 @@ test('the command for a retry has absolute paths, no key material, and its liter
   assert.match(command, /^ledgerline release --key 'a b' --tls-ca '?\/.*\/ca\.pem'? --tls-key FILE -- -h1$/);
 });
 
+test('show prints many accounts in the given order, each with its own holds, even one of zero', async (context) => {
+  const { out, json } = await openBank(context);
+  const ids = Array.from({ length: 10 }, (_, at) => `card-${9 - at}`);
+  await out('accounts open --asset EUR/2', ...ids);
+  for (const id of ids) await out(`hold for-${id} --key ${id} --from ${id} --to shop --units 0`);
+  const shown: { id: string; holds: { id: string }[] }[] = await json(`accounts show ${ids.join(' ')}`);
+  assert.deepEqual(
+    shown.map(({ id, holds }) => [id, ...holds.map((hold) => hold.id)]),
+    ids.map((id) => [id, `for-${id}`]),
+  );
+});
+
 test('show --as-of names the instant that a time means', async (context) => {
   const { run, out, json } = await openBank(context);
   const instant = new Date(Date.now() + 30_000).toISOString();
