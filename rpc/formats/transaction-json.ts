@@ -86,7 +86,24 @@ function withKeyJson(owner: { readonly key?: string | KeyInput }): object {
 
 /** JSON in which each `bigint` is a string of digits. */
 export function jsonText(value: unknown): string {
-  return JSON.stringify(value, (_name, member: unknown) => (typeof member === 'bigint' ? String(member) : member));
+  return JSON.stringify(withTextAmounts(value));
+}
+
+/**
+ * A copy lacks the SDK's hidden `toJSON` methods and needs no replacer, both of which slow down `JSON.stringify`. The
+ * deepest value is an account's metadata, whose size is limited.
+ */
+function withTextAmounts(value: unknown): unknown {
+  if (typeof value === 'bigint') return String(value);
+  if (typeof value !== 'object' || value === null || value instanceof Date) return value;
+  if (Array.isArray(value)) return value.map(withTextAmounts);
+  // A spread defines `__proto__` as an own property, so the assignment below can replace it.
+  const copy: Record<string, unknown> = { ...value };
+  for (const name in copy) {
+    const member = copy[name];
+    if (typeof member === 'bigint' || typeof member === 'object') copy[name] = withTextAmounts(member);
+  }
+  return copy;
 }
 
 function dataMembers(data: Uint8Array, isExact: boolean): string {
