@@ -1,5 +1,6 @@
-// The outgoing messages of one partition. Most are sent immediately, and appends go through one `AppendSender` per
-// follower. Votes, vote requests and acknowledgements are held until all writes issued before them are durable.
+// The outgoing messages of one partition. Most are sent immediately, and appends and heartbeats go through the senders
+// of their follower. Votes, vote requests and acknowledgements are held until all writes issued before them are
+// durable.
 import type { AppendAccepted, InstallSnapshot, Message, PeerMessage } from '../../vocabulary/messages.ts';
 import type { NodeId } from '../../vocabulary/types.ts';
 import type { PartitionContext } from '../background/context.ts';
@@ -7,6 +8,7 @@ import type { ReplicaCore } from '../core/replica-core.ts';
 import type { EntryReader } from '../log/entry-reader.ts';
 import { AppendSender } from './append-sender.ts';
 import { FastestQuorum } from './fastest-quorum.ts';
+import { HeartbeatSender } from './heartbeat-sender.ts';
 
 /** For this long after a client has read from a follower, the follower does not allow its appends to be delayed. */
 const RECENT_READ_MS = 10_000;
@@ -17,12 +19,17 @@ const HELD_STEPS_MAX = 4096;
 /** Replaces the core's snapshot offer with one that can be fetched. Returns `undefined` if there is none yet. */
 type OfferFor = (offer: InstallSnapshot) => InstallSnapshot | undefined;
 
+interface Senders {
+  readonly appends: AppendSender;
+  readonly heartbeats: HeartbeatSender;
+}
+
 export class Outbox {
   readonly #context: PartitionContext;
   readonly #core: ReplicaCore;
   readonly #reader: EntryReader;
   readonly #offerFor: OfferFor;
-  readonly #senders = new Map<NodeId, AppendSender>();
+  readonly #senders = new Map<NodeId, Senders>();
   /** In sequence order. */
   #held: { readonly sequence: number; readonly messages: readonly Message[] }[] = [];
   /** Everything up to this sequence is durable. */
@@ -50,7 +57,11 @@ export class Outbox {
   send(message: Message): void {
     const { partition, transport, timers } = this.#context;
     if (message.kind === 'append') {
-      this.#senderTo(message.to).push(message, { canWait: this.#quorum?.canWait(message.to) === true });
+      this.#sendersTo(message.to).appends.push(message, { canWait: this.#quorum?.canWait(message.to) === true });
+      return;
+    }
+    if (message.kind === 'heartbeat') {
+      this.#sendersTo(message.to).heartbeats.push(message, { canWait: this.#quorum?.confirmsWithout(message.to) === true });
       return;
     }
     if (message.kind === 'append-accepted' && timers.monotonic() - this.#readAt >= RECENT_READ_MS) {
@@ -75,19 +86,26 @@ export class Outbox {
     // With `acknowledge: received`, acknowledged entries are only in memory, so every copy matters.
     if (this.#core.leadership !== 'ready' || this.#context.genesis.acknowledge === 'received') return;
     if (message.kind === 'append-rejected') this.resetQuorum();
-    if (message.kind !== 'append-accepted') return;
+    if (message.kind !== 'append-accepted' && message.kind !== 'heartbeat-reply') return;
     const { term, configuration } = this.#core.raft.status();
     if (message.term !== term) return;
     this.#quorum ??= new FastestQuorum(this.#context, configuration);
+    if (message.kind === 'heartbeat-reply') {
+      this.#quorum.recordRound(message.from, message.round);
+      return;
+    }
     this.#quorum.record(message.from, { matchIndex: message.matchIndex, canWait: canWait === true });
-    const sender = this.#senders.get(message.from);
-    if (sender?.hasDelayedEntries === true && !this.#quorum.canWait(message.from)) sender.flush();
+    const appends = this.#senders.get(message.from)?.appends;
+    if (appends?.hasDelayedEntries === true && !this.#quorum.canWait(message.from)) appends.flush();
   }
 
-  /** Sends all delayed entries, and delays no more until new acknowledgements show which followers are the fastest. */
+  /** Sends all delayed messages, and delays no more until new responses show which followers are the fastest. */
   resetQuorum(): void {
     this.#quorum = undefined;
-    for (const sender of this.#senders.values()) if (sender.hasDelayedEntries) sender.flush();
+    for (const { appends, heartbeats } of this.#senders.values()) {
+      if (appends.hasDelayedEntries) appends.flush();
+      heartbeats.flush();
+    }
   }
 
   /** Sends the messages once `sequence` is durable, or immediately if it already is. */
@@ -110,23 +128,28 @@ export class Outbox {
 
   /** Removes the senders of nodes that are no longer participants. Their pending messages are still sent. */
   keepOnly(participants: readonly NodeId[]): void {
-    for (const [node, sender] of this.#senders) {
+    for (const [node, { appends, heartbeats }] of this.#senders) {
       if (participants.includes(node)) continue;
-      sender.flush();
+      appends.flush();
+      heartbeats.flush();
       this.#senders.delete(node);
     }
   }
 
-  /** Discards delayed appends. The next leader will send what the followers lack. */
+  /** Discards delayed messages. The next leader will send what the followers lack. */
   close(): void {
-    for (const sender of this.#senders.values()) sender.discard();
+    for (const { appends, heartbeats } of this.#senders.values()) {
+      appends.discard();
+      heartbeats.discard();
+    }
   }
 
-  #senderTo(node: NodeId): AppendSender {
+  #sendersTo(node: NodeId): Senders {
     const known = this.#senders.get(node);
     if (known !== undefined) return known;
-    const sender = new AppendSender(this.#context, { to: node, reader: this.#reader, bases: this.#core.bases });
-    this.#senders.set(node, sender);
-    return sender;
+    const appends = new AppendSender(this.#context, { to: node, reader: this.#reader, bases: this.#core.bases });
+    const senders = { appends, heartbeats: new HeartbeatSender(this.#context) };
+    this.#senders.set(node, senders);
+    return senders;
   }
 }
