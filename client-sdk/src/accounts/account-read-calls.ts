@@ -80,7 +80,7 @@ export async function queryInScope<Kind extends WireAccountAnswer['kind']>(
     isForAnyNode: true,
     busy: BUSY,
     versionSkew: withData ? NO_STATEMENT_DATA : undefined,
-    ...(query.kind === 'get' ? {} : { attemptMs: HISTORY_ATTEMPT_MS }),
+    attemptMs: query.kind === 'get' ? undefined : HISTORY_ATTEMPT_MS,
   } as const;
   const nodes = new AccountNodes(cluster, { partition, kind: query.kind, preferred: what.node });
   for (;;) {

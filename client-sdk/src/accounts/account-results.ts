@@ -17,6 +17,8 @@ import type { CursorFormatter } from '../input/cursor.ts';
 import { publicKey, publicRef, publicTags, setLinks, withAnnotations } from '../read/account-annotations.ts';
 import { isStoredRefusal } from '../submit/stored-refusal.ts';
 
+type Writable<T> = { -readonly [Name in keyof T]: T[Name] };
+
 /** The partition of a page, and the formatter of its cursors. */
 export interface PageSource {
   readonly partition: number;
@@ -73,9 +75,7 @@ export function lineOf(line: WireStatementLine, cursor: string, { partition, cur
   const { offset, timestamp, effectiveAt = timestamp } = line;
   // Assignments keep the order of the fields, and are much faster than a spread within the literal.
   const place = cursors.cursorAt(offset, line.entry) ?? '';
-  const result = { offset, place, cursor, timestamp, effectiveAt } as {
-    -readonly [Name in keyof AccountStatementLine]: AccountStatementLine[Name];
-  };
+  const result = { offset, place, cursor, timestamp, effectiveAt } as Writable<AccountStatementLine>;
   if (line.key !== undefined) result.key = publicKey(line.key, partition);
   if (line.key !== undefined || line.tags !== '') result.tags = publicTags(line.tags);
   result.type = line.type;
@@ -94,35 +94,42 @@ export function transactionOf(logged: WireLoggedTransaction, { partition, cursor
   const received = receivedOutcome(outcome);
   const decoded = effectsOf(received);
   const annotations = annotationsOf(received);
-  const { tags, ...recorded } = withAnnotations({}, annotations, { partition, timestamp });
-  const { from, to, amount } = annotations.attempted ?? {};
   const { legs, holds, balances } = 'declined' in decoded ? { legs: [], holds: [], balances: emptyBalances() } : decoded;
-  const used = new Set([...legs, ...holds].flatMap((item) => [item.from, item.to]));
-  const assets = logged.assets.map(({ id, asset }) => [textOfBytes(id), textOfBytes(asset)] as const);
+  const isVoid = type === VOID_TYPE || isStoredRefusal({ type, data, deltas, legs, holds });
+  const status = 'declined' in decoded ? 'declined' : isVoid ? 'void' : 'committed';
+  // As in `lineOf`, the order of the assignments is that of the fields.
+  const result = { status, offset, cursor: cursors.cursorAt(offset, entry) ?? '' } as Writable<AccountTransaction>;
+  if (key && data) {
+    result.key = publicKey(key, partition);
+    result.data = Buffer.from(data);
+  }
+  result.tags = {};
+  result.type = type;
+  result.timestamp = timestamp;
+  withAnnotations(result, annotations, { partition, timestamp });
+  if (key === undefined && annotations.tags === '') delete result.tags;
+  result.legs = legs;
+  result.holds = holds;
+  result.balances = balances;
+  result.assets = usedAssets(logged.assets, result);
+  if (reversedBy) result.reversedBy = publicRef(reversedBy, partition);
   const isFinal = reversedBy !== undefined || annotations.reinstates.length > 0;
-  return withJsonAmounts({
-    status:
-      'declined' in decoded
-        ? 'declined'
-        : type === VOID_TYPE || isStoredRefusal({ type, data, deltas, legs, holds })
-          ? 'void'
-          : 'committed',
-    offset,
-    cursor: cursors.cursorAt(offset, entry) ?? '',
-    ...(key && data && { key: publicKey(key, partition), data: Buffer.from(data) }),
-    ...((key !== undefined || annotations.tags !== '') && { tags }),
-    type,
-    timestamp,
-    ...recorded,
-    legs,
-    holds,
-    balances,
-    assets: Object.fromEntries(assets.filter(([id]) => used.has(id))),
-    ...(reversedBy && { reversedBy: publicRef(reversedBy, partition) }),
-    ...(key && { reversible: withJsonList(legs.map((leg, at) => (isFinal ? 0n : (reversible[at] ?? leg.amount)))) }),
-    ...(reversalOffsets.length > 0 && { reversalOffsets }),
-    ...('declined' in decoded && { declined: withJson({ ...decoded.declined, from, to, amount }) }),
-  });
+  if (key) result.reversible = withJsonList(legs.map((leg, at) => (isFinal ? 0n : (reversible[at] ?? leg.amount))));
+  if (reversalOffsets.length > 0) result.reversalOffsets = reversalOffsets;
+  if ('declined' in decoded) {
+    const { from, to, amount } = annotations.attempted ?? {};
+    result.declined = withJson({ ...decoded.declined, from, to, amount });
+  }
+  return withJsonAmounts(result);
+}
+
+/** The assets of the accounts in the legs and holds. */
+function usedAssets(assets: WireLoggedTransaction['assets'], { legs, holds }: AccountTransaction): AccountTransaction['assets'] {
+  const used = new Set<string>();
+  for (const { from, to } of legs) used.add(from).add(to);
+  for (const { from, to } of holds) used.add(from).add(to);
+  const entries = assets.map(({ id, asset }) => [textOfBytes(id), textOfBytes(asset)] as const);
+  return Object.fromEntries(entries.filter(([id]) => used.has(id)));
 }
 
 /** A scoped caller gets only the first field, the type, of a transaction whose key is hidden. Throws WireError. */

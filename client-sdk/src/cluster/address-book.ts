@@ -56,7 +56,9 @@ export class AddressBook {
 
   /** The address at which each member has identified itself. Excludes removed nodes that are still running. */
   identifiedAddresses(): string[] {
-    return [...this.#identified].filter(([id]) => this.#members.size === 0 || this.#members.has(id)).map(([, address]) => address);
+    const addresses: string[] = [];
+    for (const [id, address] of this.#identified) if (this.#members.size === 0 || this.#members.has(id)) addresses.push(address);
+    return addresses;
   }
 
   /** The addresses to try for all members: where each identified itself, and its advertised address if that fails. */

@@ -10,6 +10,7 @@ import type { Payloads } from '../payload/payloads.ts';
 import { type Abortable, AbortHub } from './abort-hub.ts';
 import { backoffMs, sleep, spaceMs } from './backoff.ts';
 import type { Cluster } from './cluster.ts';
+import { EndSignal } from './end-signal.ts';
 import { Ticker, type Timed } from './ticker.ts';
 
 const DEADLINE_MS_MAX = 2 ** 31 - 1;
@@ -79,13 +80,14 @@ export class CallScope implements Timed, Abortable {
   unknownHint: string | undefined;
   readonly partition: number;
   readonly key: KeyInput | undefined;
+  /** Like `signal`, but cheaper. */
+  readonly ended = new EndSignal();
   readonly #node: string | undefined;
   readonly #context: ClientContext;
   readonly #deadlineMs: number;
   readonly #userSignal: AbortSignal | undefined;
   /** Created on first use, because it costs more than the rest of the scope. */
   #controller: AbortController | undefined;
-  #endListeners: (() => void)[] | undefined;
   #startedAt = performance.now();
   #end: { readonly code: 'DEADLINE' | 'ABORTED' | 'CLOSED'; readonly cause: unknown } | undefined;
 
@@ -114,11 +116,10 @@ export class CallScope implements Timed, Abortable {
     return this.#controller.signal;
   }
 
-  /** Calls `listener` when the call ends, or immediately if it has ended. Cheaper than `signal`, but not removable. */
+  /** Calls `listener` when the call ends, or immediately if it has ended. */
   onEnd(listener: () => void): void {
     if (this.isOver) listener();
-    else if (this.#endListeners === undefined) this.#endListeners = [listener];
-    else this.#endListeners.push(listener);
+    else this.ended.addEventListener('abort', listener);
   }
 
   get isOver(): boolean {
@@ -158,7 +159,7 @@ export class CallScope implements Timed, Abortable {
     if (this.#end !== undefined) return;
     this.#end = { code, cause };
     this.#controller?.abort();
-    for (const listener of this.#endListeners ?? []) listener();
+    this.ended.abort();
   }
 
   /** Throws if the call has timed out or was cancelled. */
@@ -200,7 +201,7 @@ export class CallScope implements Timed, Abortable {
     this.#context.ticker.remove(this);
     this.#context.closing.delete(this);
     // After `closing` is rehashed, its old hash table can retain this scope until the next full garbage collection.
-    this.#endListeners = undefined;
+    this.ended.clear();
     if (this.#userSignal !== undefined) this.#context.aborts.unwatch(this.#userSignal, this);
   }
 }

@@ -85,6 +85,8 @@ export class Cluster {
   /** Each cancels the call of `#measure`. */
   readonly #measurements = new Map<NodeConnection, AbortController>();
   #id: string | undefined;
+  /** The version in the last valid hello. Remembering it saves parsing that of every response. */
+  #acceptedVersion: string | undefined;
   #choice: ClusterChoice | undefined;
   #partitions = 0;
   #limits: ClusterLimits | undefined;
@@ -210,10 +212,11 @@ export class Cluster {
       throw new LedgerlineError('WRONG_CLUSTER', `${connection.address} belongs to cluster ${hello.cluster}, not to ${this.#id}`);
     }
     // Such a node supports the protocol, but silently ignores parts of a request, such as `strict_refunds`.
-    if (isOutdatedNode(hello.version)) {
+    if ((hello.version === undefined || hello.version !== this.#acceptedVersion) && isOutdatedNode(hello.version)) {
       const runs = `${hello.node} at ${connection.address} runs version ${hello.version ?? 'unknown'}`;
       throw new LedgerlineError('VERSION_SKEW', `${runs}: upgrade every node to ${OLDEST_NODE_VERSION} or later`);
     }
+    this.#acceptedVersion = hello.version;
     if (commonProtocol({ protocolMin: hello.protocol, protocolMax: hello.protocol }) === undefined) {
       throw new LedgerlineError('VERSION_SKEW', `${connection.address} uses protocol version ${hello.protocol}`);
     }

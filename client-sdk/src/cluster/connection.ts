@@ -30,6 +30,7 @@ import type { SnapshotPosition } from '../../protocol/types/storage.ts';
 import { isOutOfScope } from '../api/errors.ts';
 import { type CallSlot, Channels } from './channels.ts';
 import { DownloadChannel } from './download-channel.ts';
+import type { Cancellation } from './end-signal.ts';
 import { holdOneMessage } from './hold-one-message.ts';
 import { isSmallRead } from './read-stream.ts';
 
@@ -167,7 +168,7 @@ export interface Download {
 
 export interface UnaryOptions {
   readonly timeoutMs: number;
-  readonly signal?: AbortSignal | undefined;
+  readonly signal?: Cancellation | undefined;
 }
 
 /** The route to one node behind a load balancer; balancer.ts implements it. */
@@ -222,11 +223,11 @@ export class NodeConnection {
   /** Sends one call. Rejects with TransportError, including on abort and timeout. */
   async unary(method: UnaryMethod, request: Buffer, options: UnaryOptions): Promise<Buffer> {
     const { address } = this;
-    const { signal } = options;
+    const { timeoutMs, signal } = options;
     if (signal?.aborted) throw new TransportError(address, 'the call was aborted', { error: signal.reason });
     try {
       const response = await (this.#via?.balancer.unary(this.#via.node, method, request, options) ??
-        sendUnary(this.#calls.take(), { address, method, request, ...options }));
+        sendUnary(this.#calls.take(), { address, method, request, timeoutMs, signal }));
       this.isFailing = false;
       return response;
     } catch (error) {

@@ -48,7 +48,7 @@ export interface LeaderCall<T> {
   /** One attempt may use the whole deadline. */
   readonly isLong?: true;
   /** The timeout of the first attempt. Default: `ATTEMPT_MS`. */
-  readonly attemptMs?: number;
+  readonly attemptMs?: number | undefined;
   /** The text that follows the node id in an OVERLOADED error message. Default: `could not respond in time`. */
   readonly busy?: string;
   /** The hint of that OVERLOADED error. */
@@ -84,7 +84,7 @@ export async function callNode<T extends Tagged>(
     if (call.writes && scope.lastBusy !== undefined && scope.remainingMs < LAST_ATTEMPT_MS)
       throw scope.failure(scope.lastBusy.code, scope.lastBusy.message);
     // Leader discovery may outlast the deadline of the call.
-    const connection = await within(choose, { signal: scope.signal });
+    const connection = await within(choose, { signal: scope.ended });
     scope.check();
     const replaced = cluster.replaced();
     if (replaced !== undefined) throw scope.failure(replaced.code, replaced.message);
@@ -159,18 +159,19 @@ async function attempt<T extends Tagged>(cluster: Cluster, options: Attempt<T>):
  */
 function send<T>(cluster: Cluster, options: Attempt<T>, timeoutMs: number): Promise<Buffer> {
   const { scope, connection, call, timeoutFactor, waitFactor } = options;
-  const { partition, signal } = scope;
+  const { partition } = scope;
   const { method, node } = call;
   const request = call.request(waitFactor);
   const followsLeader = timeoutFactor > 1 && node === undefined && REPEATABLE.includes(method) && connection === cluster.leader(partition);
   const followsFitNodes = waitFactor > 1 && call.isForAnyNode === true;
-  if (!followsLeader && !followsFitNodes) return connection.unary(method, request, { timeoutMs, signal });
+  if (!followsLeader && !followsFitNodes) return connection.unary(method, request, { timeoutMs, signal: scope.ended });
   const replaced = new AbortController();
   const poll = (): void => {
     if (followsFitNodes ? hasBetterNode(cluster, partition, connection) : cluster.hasNewLeader(partition, connection)) replaced.abort();
   };
   const timer = new Timer(poll, LEADER_POLL_MS / 2, { repeats: true });
-  return connection.unary(method, request, { timeoutMs, signal: AbortSignal.any([signal, replaced.signal]) }).finally(() => timer.stop());
+  const signal = AbortSignal.any([scope.signal, replaced.signal]);
+  return connection.unary(method, request, { timeoutMs, signal }).finally(() => timer.stop());
 }
 
 function busyOf({ code, detail }: WireRefusal, node: string, call: Pick<LeaderCall<unknown>, 'busy' | 'busyHint'>): CallScope['lastBusy'] {

@@ -11,6 +11,7 @@ import {
 } from '../../protocol/codec-reads.ts';
 import { ledgerService } from '../../protocol/service-definition.ts';
 import { asBuffer } from '../../protocol/wire.ts';
+import type { Cancellation } from './end-signal.ts';
 import { Timer } from './timer.ts';
 
 /** A larger request gets a call of its own. */
@@ -37,7 +38,7 @@ export interface SmallRead {
   readonly method: StreamedMethod;
   readonly request: Buffer;
   readonly timeoutMs: number;
-  readonly signal?: AbortSignal | undefined;
+  readonly signal?: Cancellation | undefined;
 }
 
 export function isSmallRead<Call extends { readonly method: string; readonly request: Buffer }>(call: Call): call is Call & SmallRead {
@@ -99,8 +100,9 @@ class ReadStream {
     this.#idleTimer = new Timer(() => this.#checkIdle(), IDLE_MS, { repeats: true }).unref();
   }
 
-  read({ method, request, signal, ...limits }: SmallRead): Promise<StreamedResult> {
-    const timeoutMs = Math.min(Math.max(1, Math.ceil(limits.timeoutMs)), TIMER_MS_MAX);
+  read(read: SmallRead): Promise<StreamedResult> {
+    const { method, request, signal } = read;
+    const timeoutMs = Math.min(Math.max(1, Math.ceil(read.timeoutMs)), TIMER_MS_MAX);
     if (this.#lastId === ID_MAX) this.close();
     if (!this.isOpen) return Promise.resolve(undefined);
     const id = ++this.#lastId;

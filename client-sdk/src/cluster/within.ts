@@ -1,4 +1,5 @@
 // Bounds the wait for work that may hang, such as a query or a callback of the application.
+import type { Cancellation } from './end-signal.ts';
 import { Timer } from './timer.ts';
 
 /** Calls `expire` after `ms`, and returns a function that cancels the call. */
@@ -9,7 +10,7 @@ interface Bound<Late> {
   /** The default is a `Timer`. */
   readonly startTimer?: StartTimer;
   /** Ends the wait when it is aborted, or if it already is. */
-  readonly signal?: AbortSignal | undefined;
+  readonly signal?: Cancellation | undefined;
   /** Runs as soon as the bound is reached, and returns or throws the outcome. The default outcome is `undefined`. */
   readonly orElse?: () => Late;
 }

@@ -227,7 +227,7 @@ function isMatch(visible: Outcome, tags: readonly ByteString[], { hold }: Search
 
 /** Copies the digest, which may be a subarray of a large buffer. */
 function referenceTo({ index, digest }: EntryRef): EntryRef {
-  return { index, digest: Uint8Array.from(digest) };
+  return { index, digest: new Uint8Array(digest) };
 }
 
 function bytesIn({ parts }: Slice): number {

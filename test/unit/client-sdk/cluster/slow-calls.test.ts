@@ -73,7 +73,7 @@ for (const [name, read] of Object.entries(READS)) {
           // The shorter attempt of another call has timed out on a slow node.
           if (fault === 'isSlow') this.isFailing = true;
           else cluster.node(this.node ?? '')[fault] = true;
-          hasLeft = await sleep(fault === 'isSlow' ? 1_000 : 5_000, false, { signal }).catch(() => true);
+          hasLeft = await sleep(fault === 'isSlow' ? 1_000 : 5_000, false, { signal: signal as AbortSignal }).catch(() => true);
           done.abort();
         }
         throw new TransportError(this.address, 'Deadline exceeded');
