@@ -15,11 +15,20 @@ interface CachedFrame {
   readonly messages: PeerMessage[];
 }
 
-/** Adds a frame of repeatable messages to the front of the cache. */
+/**
+ * Adds a frame of repeatable messages to the front of the cache. It replaces the newest frame if that has an earlier
+ * ReadIndex round, which never recurs. Frequent reads would otherwise fill the cache, and make every miss slow.
+ */
 function addToCache(known: CachedFrame[], frame: Buffer, messages: PeerMessage[]): void {
   if (frame.length > FRAME_BYTES_MAX) return;
-  known.unshift({ frame, messages });
+  if (isLaterRound(messages[0], known[0]?.messages[0])) known[0] = { frame, messages };
+  else known.unshift({ frame, messages });
   if (known.length > FRAMES_MAX) known.pop();
+}
+
+function isLaterRound(one: PeerMessage | undefined, other: PeerMessage | undefined): boolean {
+  if (one === undefined || other === undefined || one.partition !== other.partition) return false;
+  return 'round' in one.message && 'round' in other.message && one.message.round > other.message.round;
 }
 
 /** The caching encoder of one outgoing stream. */

@@ -12,15 +12,15 @@ import { fitnessOf } from '../../../support/partition-context.ts';
 const FROM = 'n1' as NodeId;
 const TO = 'n2' as NodeId;
 
-function heartbeat(fields: { partition?: number; commit?: number; isQuiet?: true; clock?: ClockSample } = {}) {
-  const { partition = 1, commit = 7, isQuiet, clock } = fields;
+function heartbeat(fields: { partition?: number; commit?: number; round?: number; isQuiet?: true; clock?: ClockSample } = {}) {
+  const { partition = 1, commit = 7, round = 0, isQuiet, clock } = fields;
   const message = {
     kind: 'heartbeat',
     from: FROM,
     to: TO,
     term: 3,
     commit,
-    round: 0,
+    round,
     ...(isQuiet === undefined ? {} : { isQuiet }),
   } as const;
   return { partition, message, ...(clock === undefined ? {} : { clock }) } satisfies PeerMessage;
@@ -29,6 +29,7 @@ function heartbeat(fields: { partition?: number; commit?: number; isQuiet?: true
 const DIFFERENT: readonly (readonly [string, PeerMessage[]])[] = [
   ['of another partition', [heartbeat({ partition: 2 })]],
   ['of another commit index', [heartbeat({ commit: 8 })]],
+  ['of a later round', [heartbeat({ round: 1 })]],
   ['that wants no answer', [heartbeat({ isQuiet: true })]],
   ['with a clock', [heartbeat({ clock: { time: 5, majority: 0, asks: 1, answers: 0 } })]],
   ['and one more', [heartbeat(), heartbeat({ partition: 2 })]],
@@ -73,6 +74,13 @@ test('a repeated frame is decoded once, and a different frame is decoded again',
     assert.deepEqual(decoder.decode(frame), decodeFrame(frame));
   }
   assert.deepEqual(decoder.decode(encodeFrame([heartbeat()])), [heartbeat()]);
+});
+
+test('the rounds of frequent reads in one partition do not evict the frames of another', () => {
+  const encoder = new FrameEncoder();
+  const [idle] = encoder.encode([heartbeat({ partition: 2 })]);
+  for (let round = 1; round <= 100; round++) encoder.encode([heartbeat({ round })]);
+  assert.equal(encoder.encode([heartbeat({ partition: 2 })])[0], idle);
 });
 
 test('a frame of acknowledgements is never reused', () => {
