@@ -50,6 +50,8 @@ export async function openLevelStateStore(path: string): Promise<StateStore> {
 class LevelStateStore implements StateStore {
   readonly #store: LevelStore;
   readonly #progress = new Map<number, StateProgress>();
+  /** By partition, the writes of the progress that are in flight or have failed. */
+  readonly #unsettledWrites = new Map<number, number>();
 
   constructor(store: LevelStore) {
     this.#store = store;
@@ -86,9 +88,12 @@ class LevelStateStore implements StateStore {
   }
 
   async view(partition: number): Promise<StateView> {
+    const known = this.#settledProgress(partition);
     const snapshot = await this.#store.snapshot();
     try {
-      const progress = (await this.#readProgress(partition, snapshot)) ?? NO_PROGRESS;
+      // Reading the progress takes as long as reading the values. Only a concurrent write makes it necessary.
+      const isCurrent = known !== undefined && known === this.#settledProgress(partition);
+      const progress = isCurrent ? known : ((await this.#readProgress(partition, snapshot)) ?? NO_PROGRESS);
       return new LevelStateView({ store: this.#store, snapshot, partition, progress });
     } catch (error) {
       await snapshot.close();
@@ -138,8 +143,20 @@ class LevelStateStore implements StateStore {
 
   async #write(partition: number, operations: readonly StoreOperation[], progress: StateProgress): Promise<void> {
     checkInteger(partition, 1, 'a partition');
+    this.#countWrite(partition, 1);
     await this.#store.write([...operations, putSealed(partitionKey(partition), encodeProgress(progress))]);
-    this.#progress.set(partition, progress);
+    // A copy, so that `view` recognizes every write by identity.
+    this.#progress.set(partition, { index: progress.index, offset: progress.offset });
+    this.#countWrite(partition, -1);
+  }
+
+  #countWrite(partition: number, change: 1 | -1): void {
+    this.#unsettledWrites.set(partition, (this.#unsettledWrites.get(partition) ?? 0) + change);
+  }
+
+  /** The stored progress, unless the partition has none or a write may be changing it. */
+  #settledProgress(partition: number): StateProgress | undefined {
+    return this.#unsettledWrites.get(partition) ? undefined : this.#progress.get(partition);
   }
 
   async #readProgress(partition: number, snapshot?: StoreSnapshot): Promise<StateProgress | undefined> {

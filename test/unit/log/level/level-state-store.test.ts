@@ -6,6 +6,7 @@ import { cp, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
+import { setImmediate } from 'node:timers/promises';
 import { Level } from 'level';
 import { statePairsOf } from '../../../../consensus/ports/snapshot-records.ts';
 import type { StatePair, StateStore } from '../../../../consensus/ports/state-store.ts';
@@ -41,6 +42,26 @@ describe('the LevelDB state store', () => {
     await change(raw);
     await raw.close();
   }
+
+  test('a view that opens at any moment of a write has the progress of its values', async () => {
+    const store = await openLevelStateStore(join(directory, 'views'));
+    const write = (index: number) => store.apply(1, [pairOf('a', `${index}`)], { index, offset: index });
+    await write(1);
+    for (let index = 2; index <= 20; index++) {
+      const writing = write(index);
+      await setImmediate();
+      // Blocks the event loop, so that the write can reach the store without being reported.
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, index % 4);
+      const during = await store.view(1);
+      await writing;
+      for (const view of [during, await store.view(1)]) {
+        const [value] = await view.getMany([bytesOf('a')]);
+        assert.equal(Buffer.from(value ?? []).toString(), `${view.progress.index}`);
+        await view.close();
+      }
+    }
+    await store.close();
+  });
 
   async function withA(name: string): Promise<string> {
     const path = `${directory}/${name}`;
