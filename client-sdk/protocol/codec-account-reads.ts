@@ -248,16 +248,49 @@ const line = unrolled(lineFields, {
   }),
 });
 export type WireStatementLine = ValueOf<typeof line>;
-const logged = message({
+const assets = repeated(
+  unrolled(message({ id: byteString, asset: byteString }), {
+    encode: ({ id, asset }) => ({ id: textOfBytes(id), asset: textOfBytes(asset) }),
+    decode: ({ id, asset }) => ({ id: byteString.decode(id, 'id'), asset: byteString.decode(asset, 'asset') }),
+  }),
+);
+const reversedBy = optional(transactionRef);
+const reversible = repeated(amount);
+const reversalOffsets = repeated(uint64);
+const loggedFields = message({
   offset: uint64,
   entry,
   timestamp: uint64,
   transaction: bytes,
   outcome: bytes,
-  assets: repeated(message({ id: byteString, asset: byteString })),
-  reversedBy: optional(transactionRef),
-  reversible: repeated(amount),
-  reversalOffsets: repeated(uint64),
+  assets,
+  reversedBy,
+  reversible,
+  reversalOffsets,
+});
+const logged = unrolled(loggedFields, {
+  encode: (value) => ({
+    offset: uint64.encode(value.offset, 'offset'),
+    entry: entry.encode(value.entry, 'entry'),
+    timestamp: uint64.encode(value.timestamp, 'timestamp'),
+    transaction: value.transaction,
+    outcome: value.outcome,
+    assets: assets.encode(value.assets, 'assets'),
+    reversedBy: reversedBy.encode(value.reversedBy, 'reversed_by'),
+    reversible: reversible.encode(value.reversible, 'reversible'),
+    reversalOffsets: reversalOffsets.encode(value.reversalOffsets, 'reversal_offsets'),
+  }),
+  decode: (wire) => ({
+    offset: uint64.decode(wire.offset, 'offset'),
+    entry: entry.decode(wire.entry ?? undefined, 'entry'),
+    timestamp: uint64.decode(wire.timestamp, 'timestamp'),
+    transaction: bytes.decode(wire.transaction, 'transaction'),
+    outcome: bytes.decode(wire.outcome, 'outcome'),
+    assets: assets.decode(wire.assets, 'assets'),
+    reversedBy: reversedBy.decode(wire.reversedBy ?? undefined, 'reversed_by'),
+    reversible: reversible.decode(wire.reversible, 'reversible'),
+    reversalOffsets: reversalOffsets.decode(wire.reversalOffsets, 'reversal_offsets'),
+  }),
 });
 export type WireLoggedTransaction = ValueOf<typeof logged>;
 const holdFields = { id: byteString, from: byteString, to: byteString, amount, expiresAt: optional(uint64), placedAt: uint64 };

@@ -15,6 +15,7 @@ import {
   oneof,
   optional,
   type Table,
+  unrolled,
   type ValueOf,
   type Values,
   type Variants,
@@ -56,17 +57,53 @@ export const KEY_BYTES_MAX = 64;
 /** The maximum size of an encoded hello, normally under 300 bytes. It bounds the work of the generated decoder. */
 const HELLO_BYTES_MAX = 16 * 1024;
 
-const clientHello: Field<ClientHello> = message({ cluster: nonDefault(string), protocolMin: uint32, protocolMax: uint32, client: string });
+const clientHello = unrolled<ClientHello>(
+  message({ cluster: nonDefault(string), protocolMin: uint32, protocolMax: uint32, client: string }),
+  {
+    encode: (value) => ({
+      cluster: value.cluster,
+      protocolMin: uint32.encode(value.protocolMin, 'protocol_min'),
+      protocolMax: uint32.encode(value.protocolMax, 'protocol_max'),
+      client: value.client,
+    }),
+    decode: (wire) => ({
+      cluster: string.decode(wire.cluster, 'cluster') || undefined,
+      protocolMin: uint32.decode(wire.protocolMin, 'protocol_min'),
+      protocolMax: uint32.decode(wire.protocolMax, 'protocol_max'),
+      client: string.decode(wire.client, 'client'),
+    }),
+  },
+);
 export const clientHelloCodec = codec(v1, 'ClientHello', clientHello);
 export const { encode: encodeClientHello, decode: decodeClientHello } = clientHelloCodec;
 
 const version = convert(optional(string), { decode: (reported) => versionField(reported).version, encode: (own) => own });
-const serverHello: Field<ServerHello> = message({
+const serverHelloFields: Field<ServerHello> = message({
   cluster: string,
   node: string,
   incarnation: string,
   protocol: uint32,
   version: omitted(version),
+});
+const serverHello = unrolled(serverHelloFields, {
+  encode: (value) => ({
+    cluster: value.cluster,
+    node: value.node,
+    incarnation: value.incarnation,
+    protocol: uint32.encode(value.protocol, 'protocol'),
+    version: value.version,
+  }),
+  decode: (wire) => {
+    const hello: { -readonly [Name in keyof ServerHello]: ServerHello[Name] } = {
+      cluster: string.decode(wire.cluster, 'cluster'),
+      node: string.decode(wire.node, 'node'),
+      incarnation: string.decode(wire.incarnation, 'incarnation'),
+      protocol: uint32.decode(wire.protocol, 'protocol'),
+    };
+    const reported = version.decode(wire.version ?? undefined, 'version');
+    if (reported !== undefined) hello.version = reported;
+    return hello;
+  },
 });
 export const serverHelloCodec = codec(v1, 'ServerHello', serverHello);
 export const { encode: encodeServerHello, decode: decodeServerHello } = serverHelloCodec;
