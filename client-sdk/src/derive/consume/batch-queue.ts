@@ -27,13 +27,6 @@ export interface BatchHandler<Item extends BatchItem = BatchItem> {
   handle(batch: Batch<Item>, context: BatchContext): Promise<number>;
 }
 
-/** Each attempt is one request for the whole partition, so it can be repeated sooner than that of one transaction. */
-const PAUSE_MS_MAX = 5_000;
-
-export function batchPauseMs(pauseMs: (failures: number) => number, failures: number): number {
-  return Math.min(pauseMs(failures), PAUSE_MS_MAX);
-}
-
 interface BatchQueueOptions {
   readonly signal: AbortSignal;
   readonly handler: BatchHandler;
@@ -76,7 +69,7 @@ export class BatchQueue {
       } catch (cause) {
         if (signal.aborted) break;
         onFailed(batch[0], cause);
-        await sleep(batchPauseMs(pauseMs, ++attempt), signal);
+        await sleep(pauseMs(++attempt), signal);
         continue;
       }
       attempt = 0;

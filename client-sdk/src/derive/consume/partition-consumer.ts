@@ -15,7 +15,7 @@ import type { Tail } from '../../read/tail.ts';
 import type { RightsAt } from '../caller-check.ts';
 import { conditionsOf, shouldDeliver } from '../follow-options.ts';
 import { ConditionVariable } from '../view/condition-variable.ts';
-import { type BatchHandler, type BatchItem, BatchQueue, batchPauseMs } from './batch-queue.ts';
+import { type BatchHandler, type BatchItem, BatchQueue } from './batch-queue.ts';
 import { CheckpointWriter } from './checkpoint-writer.ts';
 import type { ConsumerPlan } from './consumer-plan.ts';
 import {
@@ -40,6 +40,8 @@ const PART_BYTES = 200;
 /** The backoff between attempts doubles up to the maximum. Ten attempts take up to about two minutes. */
 const BACKOFF_MS_MIN = 200;
 const BACKOFF_MS_MAX = 60_000;
+/** An attempt of a batch is one request for the whole partition, so it can be repeated sooner. */
+const BATCH_BACKOFF_MS_MAX = 5_000;
 /** The read-ahead limit in bytes: the maximum memory for the unhandled transactions of a partition. */
 const PENDING_BYTES_MAX = 32 * 1024 * 1024;
 
@@ -64,12 +66,21 @@ export interface PartitionConsumerOptions {
   readonly signal: AbortSignal;
 }
 
+/** What differs between a handler of single transactions and a batch handler. */
+interface Delivery {
+  /** The maximum number of unhandled transactions. */
+  readonly pendingMax: number;
+  /** The backoff of the prelude, which is that of the handler. */
+  readonly pauseMs: (failures: number) => number;
+  /** Returns a promise if the next transaction must wait for it. */
+  readonly add: (transaction: CommittedTransaction) => Promise<void> | undefined;
+}
+
 export class PartitionConsumer {
   readonly #options: PartitionConsumerOptions;
-  readonly #isSerial: boolean;
   readonly #pending: Pending;
   readonly #scheduler: Scheduler;
-  readonly #handler: Attempt | BatchQueue;
+  readonly #delivery: Delivery;
   readonly #checkpointWriter: CheckpointWriter;
   readonly #state: PartitionState;
   /** Notified when a transaction is finished, and when the consumer ends. */
@@ -84,7 +95,6 @@ export class PartitionConsumer {
     const { plan, partition, records, stored, handler, signal, onState } = options;
     this.#options = options;
     this.#rights = options.rights;
-    this.#isSerial = plan.concurrency === 1 && plan.orderBy === undefined && typeof handler === 'function';
     this.#pending = new Pending(stored);
     this.#scheduler = new Scheduler(plan.concurrency);
     this.#state = new PartitionState(this.#pending, (state) => {
@@ -98,7 +108,7 @@ export class PartitionConsumer {
       onRecovered: () => this.#recovered('store'),
       onFailure: (error) => this.#fail(error),
     });
-    this.#handler = typeof handler === 'function' ? handler : this.#batchQueue(handler);
+    this.#delivery = typeof handler === 'function' ? this.#singleDelivery(handler) : this.#batchDelivery(handler);
     // Every running handler and every backoff listens to it.
     setMaxListeners(0, this.#closing.signal);
   }
@@ -150,7 +160,7 @@ export class PartitionConsumer {
 
   /** Returns before the prelude has succeeded only if the consumer has ended. */
   async #runPrelude(): Promise<void> {
-    const { partition, plan, stored, pauseMs } = this.#options;
+    const { partition, plan, stored } = this.#options;
     const { signal } = this.#closing;
     if (plan.prelude === undefined) return;
     if (stored.ahead === undefined) await this.#checkInLog(stored.position);
@@ -161,7 +171,7 @@ export class PartitionConsumer {
         return this.#state.recovered('prelude');
       } catch (cause) {
         this.#state.failed('prelude', cause);
-        await sleep(typeof this.#handler === 'function' ? pauseMs(attempt + 1) : batchPauseMs(pauseMs, attempt + 1), signal);
+        await sleep(this.#delivery.pauseMs(attempt + 1), signal);
       }
     }
   }
@@ -186,11 +196,13 @@ export class PartitionConsumer {
       for (const transaction of page.transactions) {
         while (this.#isFull && !signal.aborted) await this.#finished.wait();
         if (signal.aborted) return;
-        if (!shouldDeliver(plan, transaction) || this.#pending.isHandled(transaction.offset))
+        if (!shouldDeliver(plan, transaction) || this.#pending.isHandled(transaction.offset)) {
           this.#pending.advance(transaction.offset, positionOf(transaction));
-        else if (typeof this.#handler === 'function') await this.#add(withTags(transaction), this.#handler);
+          continue;
+        }
+        const adding = this.#delivery.add(withTags(transaction));
         // Without an `await`, the transactions of a page join one batch.
-        else this.#track(transaction, TRANSACTION_BYTES + this.#handler.add(withTags(transaction)));
+        if (adding !== undefined) await adding;
       }
       if (signal.aborted) return;
       this.#pending.advance(page.offset, positionOf(page));
@@ -217,7 +229,7 @@ export class PartitionConsumer {
   }
 
   get #isFull(): boolean {
-    return this.#pending.size >= (this.#isSerial ? 1 : this.#options.plan.pendingMax) || this.#pending.bytes >= PENDING_BYTES_MAX;
+    return this.#pending.size >= this.#delivery.pendingMax || this.#pending.bytes >= PENDING_BYTES_MAX;
   }
 
   #track(transaction: CommittedTransaction, bytes: number): void {
@@ -225,8 +237,17 @@ export class PartitionConsumer {
     this.#state.added(transaction.offset);
   }
 
-  async #add(transaction: CommittedTransaction, call: Attempt): Promise<void> {
-    this.#track(transaction, this.#isSerial ? 0 : detach(transaction));
+  #singleDelivery(call: Attempt): Delivery {
+    const { plan, pauseMs } = this.#options;
+    const isSerial = plan.concurrency === 1 && plan.orderBy === undefined;
+    const add = (transaction: CommittedTransaction): Promise<void> => {
+      this.#track(transaction, isSerial ? 0 : detach(transaction));
+      return this.#schedule(transaction, call);
+    };
+    return { pendingMax: isSerial ? 1 : plan.pendingMax, pauseMs, add };
+  }
+
+  async #schedule(transaction: CommittedTransaction, call: Attempt): Promise<void> {
     let key: string;
     try {
       key = orderKeyOf(this.#options.plan, transaction);
@@ -285,15 +306,18 @@ export class PartitionConsumer {
     this.#finished.notifyAll();
   }
 
-  #batchQueue(handler: BatchHandler): BatchQueue {
-    return new BatchQueue({
+  #batchDelivery(handler: BatchHandler): Delivery {
+    const pauseMs = (failures: number): number => Math.min(this.#options.pauseMs(failures), BATCH_BACKOFF_MS_MAX);
+    const queue = new BatchQueue({
       handler,
-      pauseMs: this.#options.pauseMs,
+      pauseMs,
       signal: this.#closing.signal,
       schedule: (task) => this.#scheduler.enqueue('', () => task().catch((error: unknown) => this.#fail(error))),
       onFailed: ({ offset }, cause) => this.#state.failed(offset, cause),
       onHandled: (first, handled) => this.#finishBatch(first, handled),
     });
+    const add = (transaction: CommittedTransaction): undefined => void this.#track(transaction, TRANSACTION_BYTES + queue.add(transaction));
+    return { pendingMax: this.#options.plan.pendingMax, pauseMs, add };
   }
 
   async #finishBatch(first: BatchItem, handled: readonly BatchItem[]): Promise<void> {
