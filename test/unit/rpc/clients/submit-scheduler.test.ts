@@ -2,7 +2,15 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ITERATION_BYTES_MAX, ITERATION_TRANSACTIONS_MAX } from '../../../../consensus/vocabulary/limits.ts';
-import { SubmitScheduler } from '../../../../rpc/clients/submit-scheduler.ts';
+import {
+  isLight,
+  LIGHT_STREAM_BYTES_MAX,
+  LIGHT_STREAM_TRANSACTIONS_MAX,
+  RESERVE_PARTS,
+  SHORT_ITERATION_PARTS,
+  SHORT_ITERATIONS_MS,
+  SubmitScheduler,
+} from '../../../../rpc/clients/submit-scheduler.ts';
 import { ClientUsage, DEFAULT_CLIENT_LIMITS } from '../../../../rpc/limits/client-usage.ts';
 
 const nextTurn = () => new Promise<void>((resolve) => setImmediate(resolve));
@@ -98,4 +106,48 @@ test('a client whose readers are throttled can still submit transactions', () =>
   assert.deepEqual([client.reads.waitMs(), new SubmitScheduler().take(client, 1)], [1_000, true]);
   client.submits.suspend(1_000);
   assert.equal(new SubmitScheduler().take(client, 1), false);
+});
+
+test('a stream is light only with few and small unanswered transactions', () => {
+  const most = { transactions: LIGHT_STREAM_TRANSACTIONS_MAX, bytes: LIGHT_STREAM_BYTES_MAX };
+  const loads = [most, { ...most, transactions: most.transactions + 1 }, { ...most, bytes: most.bytes + 1 }];
+  assert.deepEqual(loads.map(isLight), [true, false, false]);
+});
+
+test('light streams have a bounded reserve in each iteration, and then use the common budget', async () => {
+  const share = new SubmitScheduler();
+  const takeAllLight = (): number => {
+    let taken = 0;
+    while (share.takeLight(one, 1)) taken++;
+    return taken;
+  };
+  const reserve = ITERATION_TRANSACTIONS_MAX / RESERVE_PARTS;
+  assert.deepEqual([takeAll(share, one), takeAllLight()], [ITERATION_TRANSACTIONS_MAX, reserve]);
+  await nextTurn();
+  assert.deepEqual([takeAllLight(), takeAll(share, one)], [reserve + ITERATION_TRANSACTIONS_MAX, 0]);
+});
+
+test('the reserve is subject to the rate limit of the client', () => {
+  const slow = new ClientUsage('slow', { ...DEFAULT_CLIENT_LIMITS, requestsPerSecond: 100 }, { now: () => 0 });
+  const share = new SubmitScheduler();
+  assert.equal(Array.from({ length: 100 }, () => share.takeLight(slow, 1)).filter(Boolean).length, 26);
+});
+
+test('iterations are short for a limited time after a light stream has overtaken a waiting one, and only then', async () => {
+  let now = 0;
+  const share = new SubmitScheduler(() => now);
+  const budgets: number[] = [];
+  const measure = async (): Promise<void> => {
+    await nextTurn();
+    budgets.push(takeAll(share, one));
+  };
+  share.takeLight(one, 1);
+  await measure();
+  share.wait(one, () => undefined);
+  share.takeLight(one, 1);
+  now = SHORT_ITERATIONS_MS - 1;
+  await measure();
+  now++;
+  await measure();
+  assert.deepEqual(budgets, [ITERATION_TRANSACTIONS_MAX, ITERATION_TRANSACTIONS_MAX / SHORT_ITERATION_PARTS, ITERATION_TRANSACTIONS_MAX]);
 });
