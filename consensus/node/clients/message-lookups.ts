@@ -8,6 +8,7 @@ import { LOOKUP_KEYS_IN_FLIGHT_MAX, LOOKUP_ROUND_KEYS_MAX, LOOKUP_STREAM_READS_M
 import type { AccountHistory } from '../accounts/account-history.ts';
 import { runAccountLookups } from '../accounts/lookup-reader.ts';
 import type { PartitionContext } from '../background/context.ts';
+import { expectedOffset, findRepeatedKeys } from './repeated-batch.ts';
 import { type Round, RoundPlanner } from './round-planner.ts';
 import { SharedKeyReads } from './shared-key-reads.ts';
 import { isFinished, roundsAtPosition, type Stream, type WaitingMessage } from './waiting-messages.ts';
@@ -106,7 +107,7 @@ export class MessageLookups {
     this.#parts.onProgress();
   }
 
-  async #read(message: WaitingMessage, { keys, offsets }: Round): Promise<void> {
+  async #read(message: WaitingMessage, { keys, offsets, end }: Round): Promise<void> {
     // One transaction can need thousands of keys, and must not keep the other streams from their turns.
     const counted = Math.min(keys.length, LOOKUP_ROUND_KEYS_MAX);
     this.#keysInFlight += counted;
@@ -114,6 +115,10 @@ export class MessageLookups {
       await this.#keyReads.read(keys);
     } finally {
       this.#keysInFlight -= counted;
+    }
+    if (expectedOffset(message, end) !== undefined && !isFinished(message)) {
+      if (this.#turns.size > 0) this.#parts.onProgress();
+      await findRepeatedKeys(message, end, this.#parts);
     }
     const into = message.accountLookup;
     if (into === undefined || offsets.size === 0 || isFinished(message)) return;

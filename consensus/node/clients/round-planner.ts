@@ -21,6 +21,8 @@ export interface Round {
   readonly keys: WantedKey[];
   /** The transactions to read from the log. */
   readonly offsets: Set<number>;
+  /** The position after the last submission that the round covers. */
+  end: number;
 }
 
 interface PlannedRound extends Round {
@@ -60,7 +62,13 @@ export class RoundPlanner {
   plan(message: WaitingMessage, keysMax: number): Round {
     const { submissions, lookups, next } = message;
     const earlierRounds = roundsAtPosition(message);
-    const round: PlannedRound = { keys: [], offsets: new Set(), probed: new Set(), mayShare: earlierRounds < REUSING_ROUNDS_MAX };
+    const round: PlannedRound = {
+      keys: [],
+      offsets: new Set(),
+      end: next,
+      probed: new Set(),
+      mayShare: earlierRounds < REUSING_ROUNDS_MAX,
+    };
     // Frees the mutations that were loaded, if the message has advanced since the previous read.
     if (earlierRounds === 0) message.accountLookup?.forgetTransactions();
     if (!round.mayShare) lookups[next] = undefined;
@@ -71,6 +79,7 @@ export class RoundPlanner {
         round.keys.push({ id: submission.key.id, mayShare: round.mayShare, onResult: (lookup) => (lookups[at] = lookup) });
       if (hasProbes(submission) && !this.#isForbidden(submission)) this.#addProbes(message, submission, round);
       round.mayShare = true;
+      round.end = at + 1;
     }
     return round;
   }
