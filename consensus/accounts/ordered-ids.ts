@@ -10,6 +10,8 @@ const BUILT_LEAF_ACCOUNTS = 896;
 /** The leaves that one step builds, and the accounts that it inserts. Either takes at most a few milliseconds. */
 const STEP_LEAVES = 256;
 const STEP_INSERTIONS = 512;
+/** Inserting an account takes about as long as sorting this many. */
+const INSERTION_COST = 20;
 /** A full leaf is split in half, so an account takes at most two slots. */
 export const ORDERED_ID_BYTES = 8;
 
@@ -45,7 +47,8 @@ export function prefixRange(prefix: ByteString): IdRange {
 export class OrderedIds {
   readonly #table: OrderedAccounts;
   #leaves = [leafOf('', new Uint32Array(0))];
-  #building: Generator<void, void> | undefined;
+  /** A sort in progress, of the accounts whose numbers are below `count`. */
+  #building: { readonly count: number; readonly steps: Generator<void, void> } | undefined;
   /** The index contains the accounts whose numbers are below this count. */
   count = 0;
 
@@ -64,10 +67,11 @@ export class OrderedIds {
 
   /** Does a few milliseconds of work to add the accounts that the index lacks. */
   buildStep(): void {
-    if (this.count === 0 && !this.isComplete) {
-      this.#building ??= this.#build(this.#table.count);
-      if (this.#building.next().done) this.#building = undefined;
-    } else for (let left = STEP_INSERTIONS; left > 0 && !this.isComplete; left--) this.#insertNext();
+    const { count } = this.#table;
+    // The replay of the log may add so many accounts that sorting all again is faster than inserting them.
+    if (INSERTION_COST * (count - (this.#building ?? this).count) > count) this.#building = { count, steps: this.#build(count) };
+    if (this.#building === undefined) for (let left = STEP_INSERTIONS; left > 0 && !this.isComplete; left--) this.#insertNext();
+    else if (this.#building.steps.next().done) this.#building = undefined;
   }
 
   /**

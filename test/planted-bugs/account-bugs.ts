@@ -313,10 +313,10 @@ export const ACCOUNT_BUGS = {
     unit: SCAN_MODEL,
   },
   'sort-confuses-end-of-id': {
-    story: 'After a restart, an id is listed after the longer ids that start with it.',
+    story: 'After a restart, an id is listed after the longer ids that add only zero bytes to it.',
     file: 'consensus/accounts/account-table.js',
-    find: '+ 1 : 0);',
-    replace: ': 256);',
+    find: 'let low = length;',
+    replace: 'let low = KEY_BYTES - length;',
     unit: SCAN_MODEL,
   },
   'overlapping-patterns-counted-twice': {

@@ -5,8 +5,10 @@ import type { ClosableTimers } from '../background/closable-timers.ts';
 
 /** The pause after each step. It is longer than most steps, so transfers keep most of the event loop. */
 const PAUSE_MS = 3;
-/** The pause while the node has no leader or is catching up, which means more unapplied entries than this. */
-const CATCHING_UP_PAUSE_MS = 100;
+/** A node without a leader is idle, and only has to serve the timers and the messages of the election. */
+const LEADERLESS_PAUSE_MS = 1;
+/** The pause while the node is catching up, which means more unapplied entries than this. */
+const CATCHING_UP_PAUSE_MS = 25;
 const CATCHING_UP_ENTRIES = 64;
 
 interface Replica {
@@ -22,7 +24,7 @@ export async function buildIdOrder(closableTimers: Pick<ClosableTimers, 'isClose
     book.table.order.buildStep();
     if (book.table.order.isComplete) return;
     const { leader, commitIndex } = replica.status();
-    const isCatchingUp = leader === undefined || commitIndex - replica.appliedIndex > CATCHING_UP_ENTRIES;
-    await closableTimers.wait(isCatchingUp ? CATCHING_UP_PAUSE_MS : PAUSE_MS);
+    if (commitIndex - replica.appliedIndex > CATCHING_UP_ENTRIES) await closableTimers.wait(CATCHING_UP_PAUSE_MS);
+    else await closableTimers.wait(leader === undefined ? LEADERLESS_PAUSE_MS : PAUSE_MS);
   }
 }

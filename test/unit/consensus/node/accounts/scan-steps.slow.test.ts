@@ -214,7 +214,7 @@ test('after a restart the index is built in the background, slowly while the nod
   const wait = async (ms: number): Promise<void> => world.open(`new/${pauses.push(ms)}`, 'X');
   const status = () => ({ leader: pauses.length === 0 ? undefined : 'n1', commitIndex: pauses.length === 1 ? 1_000 : 1 });
   await buildIdOrder({ isClosed: false, wait }, { ledger: { accounts: world.book }, appliedIndex: 1, status });
-  assert.deepEqual(pauses.slice(0, 4), [100, 100, 3, 3]);
+  assert.deepEqual(pauses.slice(0, 4), [1, 25, 3, 3]);
   const { parts, rows } = world.scan({ kind: 'list', ...PAGE });
   assert.deepEqual(
     parts.map(({ accounts }) => accounts.map((one) => one?.id)),
