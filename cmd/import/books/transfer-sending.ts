@@ -5,6 +5,7 @@ import type { AccountDeclineReason, LedgerlineError } from '@ledgerline/client';
 import { defined } from '../../../consensus/vocabulary/assert.ts';
 import { ignoring } from '../../shared/assets.ts';
 import { CommandError, describeError } from '../../shared/exit.ts';
+import { InFlight } from '../../shared/in-flight.ts';
 import type { ImportClient, OnTotals } from '../records/import-client.ts';
 import { RERUN } from '../records/import-sending.ts';
 import { reusedKeyHint } from '../records/reused-key.ts';
@@ -116,20 +117,16 @@ export class TransferSender {
   async run(transfers: AsyncIterable<readonly FileTransfer[]>): Promise<void> {
     const { client } = this.#options;
     this.#highestOffset = await client.ledger.committedOffset({ partition: this.#file.accounts.partition, signal: client.signal });
-    let inFlight: Promise<unknown> = Promise.resolve();
-    const awaitInFlight = async (): Promise<void> => {
-      const failure = await inFlight;
-      if (failure !== undefined) throw failure;
-    };
+    const inFlight = new InFlight();
     try {
       // The next chunk is parsed while the previous one is in flight.
       for await (const chunk of this.#chunks(this.#reversed.ordered(transfers))) {
-        await awaitInFlight();
-        inFlight = this.#handleChunk(chunk).catch((error: unknown) => error);
+        await inFlight.settle();
+        inFlight.start(this.#handleChunk(chunk));
       }
     } finally {
       // A failure of the last chunk takes precedence over a read error: its outcome may be unknown.
-      await awaitInFlight();
+      await inFlight.settle();
     }
     if (this.#unsent > 0)
       client.note(
