@@ -74,7 +74,7 @@ export async function checkTransfers(file: RowFile, settings: RowSettings, clien
     );
   const send: CheckedFile['send'] = async (onTotals) => {
     return await withTotals(file, { client, check, onTotals }, async (view, totals) => {
-      await openAccounts(missing, file, { client, totals: { ...noTotals(), declined: totals.declined }, type: undefined });
+      await openAccounts([missing], file, { client, totals: { ...noTotals(), declined: totals.declined }, type: undefined });
       if (totals.declined.length > 0) return;
       await new TransferSender(file, { predicted, reversed }, { ...options, totals }).run(checkedRows(view, pass));
     });
