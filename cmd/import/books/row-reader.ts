@@ -128,6 +128,7 @@ export class RowReader {
 
   /** The tags that the records of one transaction have in the column `tags` and in the columns of `--tag`. */
   tags(records: readonly ImportRecord[]): Tags | undefined {
+    if (this.#file.tagColumns.size === 0 && records.every((record) => this.value(record, 'tags') === undefined)) return undefined;
     const tags = new Map<string, string>();
     for (const record of records) {
       const cells = [...this.#file.tagColumns].map(([name, field]) => [name, this.#textOf(record, field)] as const);
@@ -158,6 +159,7 @@ export class RowReader {
 
   /** The ids of all transactions that the records reverse, refund or reinstate. */
   reversedIds(records: readonly ImportRecord[]): string[] {
+    if (records.every((record) => this.value(record, 'reverses') === undefined && !this.hasRefundColumns(record))) return [];
     const exported = records.filter((record) => this.hasRefundColumns(record));
     return [...new Set(LINKS.flatMap((link) => this.linkedIds(link === 'reverses' ? records : exported, link)))];
   }
@@ -227,7 +229,8 @@ export function isZero(value: Amount['value']): boolean {
 export function checkSize(text: string, { what, bytesMax }: { readonly what: string; readonly bytesMax: number }): string {
   if (text === '') throw new RangeError(`${what} is missing`);
   if (/\p{Surrogate}/u.test(text)) throw new RangeError(`${what} is not valid Unicode`);
-  if (Buffer.byteLength(text) > bytesMax) throw new RangeError(`${what} is longer than ${bytesMax} bytes`);
+  // A UTF-16 code unit takes at most three bytes.
+  if (3 * text.length > bytesMax && Buffer.byteLength(text) > bytesMax) throw new RangeError(`${what} is longer than ${bytesMax} bytes`);
   return text;
 }
 

@@ -44,18 +44,23 @@ function optionsFor(separator: string): Options {
 
 /** Yields the rows that each text completes. Throws a `BrokenRowError` after yielding the rows before the error. */
 export async function* csvRows(texts: AsyncIterable<string>, { separator, line: first }: CsvStart): AsyncGenerator<readonly CsvRow[]> {
-  const rows: CsvRow[] = [];
+  const records: RawRow[] = [];
   let line = first;
-  // A stream would discard its buffered records at an error.
-  const collect = (record: unknown): null => {
-    rows.push(rowOf(record as RawRow, { separator, line }));
-    line += lineEnds((record as RawRow).raw);
-    return null;
-  };
-  const parser = new Parser({ ...optionsFor(separator), raw: true, on_record: collect }).on('error', () => {});
+  const parser = new Parser({ ...optionsFor(separator), raw: true }).on('error', () => {});
+  // A stream would discard its buffered records at an error, and `on_record` builds statistics for each record.
+  parser.push = (record: RawRow | null) => record === null || records.push(record) > 0;
   async function* parsed(feed: (done: (error?: Error | null) => void) => void): AsyncGenerator<readonly CsvRow[]> {
-    const error = await new Promise<Error | null | undefined>(feed);
-    yield rows.splice(0);
+    let error: unknown = await new Promise(feed);
+    const rows: CsvRow[] = [];
+    try {
+      for (const record of records.splice(0)) {
+        rows.push(rowOf(record, { separator, line }));
+        line += lineEnds(record.raw);
+      }
+    } catch (cause) {
+      error = cause;
+    }
+    yield rows;
     if (error) throw brokenRow(error, line);
   }
   for await (const text of texts) yield* parsed((done) => parser.write(text, done));

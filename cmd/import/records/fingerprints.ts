@@ -3,6 +3,7 @@
 // same bucket, in file order.
 import { hash } from 'node:crypto';
 import { readSync, writeSync } from 'node:fs';
+import { writeLatin1 } from '#protocol';
 import { type OpenFile, openUnnamed } from '../formats/import-source.ts';
 
 export interface Fingerprint {
@@ -42,8 +43,8 @@ export class Fingerprints {
   #fileBytes = 0;
 
   add({ key, content, exact = content, line, nth, mayRepeat }: Fingerprint): void {
-    const digest = hash('sha256', key, 'buffer');
-    const number = digest.readUInt16BE(0) % BUCKETS;
+    const digest = digestOf(key);
+    const number = (digest.charCodeAt(0) * 256 + digest.charCodeAt(1)) % BUCKETS;
     let bucket = this.#buckets.get(number);
     if (bucket === undefined) {
       bucket = { newest: Buffer.alloc(BUCKET_BYTES), length: 0, spilled: [] };
@@ -55,10 +56,10 @@ export class Fingerprints {
       this.#fileBytes += BUCKET_BYTES;
       bucket.length = 0;
     }
-    digest.copy(bucket.newest, bucket.length, 0, KEY_BYTES);
-    const contentDigest = hash('sha256', content, 'buffer');
-    contentDigest.copy(bucket.newest, bucket.length + KEY_BYTES, 0, CONTENT_BYTES);
-    (exact === content ? contentDigest : hash('sha256', exact, 'buffer')).copy(bucket.newest, bucket.length + EXACT_AT, 0, CONTENT_BYTES);
+    const contentDigest = digestOf(content);
+    writeLatin1(bucket.newest, bucket.length, digest.slice(0, KEY_BYTES));
+    writeLatin1(bucket.newest, bucket.length + KEY_BYTES, contentDigest.slice(0, CONTENT_BYTES));
+    writeLatin1(bucket.newest, bucket.length + EXACT_AT, (exact === content ? contentDigest : digestOf(exact)).slice(0, CONTENT_BYTES));
     bucket.newest.writeUIntBE(line, bucket.length + KEY_BYTES + CONTENT_BYTES, LINE_BYTES);
     bucket.newest.writeUIntBE(nth, bucket.length + KEY_BYTES + CONTENT_BYTES + LINE_BYTES, NTH_BYTES);
     bucket.newest.writeUInt8(mayRepeat ? 1 : 0, bucket.length + BYTES - 1);
@@ -84,14 +85,20 @@ export class Fingerprints {
   }
 }
 
+/** One character for each byte. Allocating a Buffer would take longer than hashing. */
+function digestOf(text: string): string {
+  return hash('sha256', text, 'binary');
+}
+
 function fingerprintsOf(block: Buffer): Fingerprint[] {
+  const text = block.toString('latin1');
   return Array.from({ length: block.length / BYTES }, (_, at) => {
     const start = at * BYTES;
     const end = start + KEY_BYTES + CONTENT_BYTES;
     return {
-      key: block.toString('latin1', start, start + KEY_BYTES),
-      content: block.toString('latin1', start + KEY_BYTES, end),
-      exact: block.toString('latin1', start + EXACT_AT, start + EXACT_AT + CONTENT_BYTES),
+      key: text.slice(start, start + KEY_BYTES),
+      content: text.slice(start + KEY_BYTES, end),
+      exact: text.slice(start + EXACT_AT, start + EXACT_AT + CONTENT_BYTES),
       line: block.readUIntBE(end, LINE_BYTES),
       nth: block.readUIntBE(end + LINE_BYTES, NTH_BYTES),
       mayRepeat: block.readUInt8(start + BYTES - 1) === 1,

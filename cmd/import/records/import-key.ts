@@ -6,6 +6,8 @@ import type { ImportRecord } from '../formats/import-records.ts';
 
 /** White space, and the invisible characters that come with text copied from web pages. */
 const PADDING = /[\s\u200b\u200e\u200f\u2060]/;
+/** JSON without a match has no string that `withoutPadding` would trim, or write with other escapes. */
+const MAYBE_PADDED = new RegExp(String.raw`\\|"${PADDING.source}|${PADDING.source}"|\p{Surrogate}`, 'u');
 /** Matches `1.23457E+19`, which is how a spreadsheet saves a long numeric id. */
 const TRUNCATED_ID = /^[+-]?\d(?:[.,]\d+)?E\+\d{2,}$/i;
 
@@ -40,6 +42,7 @@ export function untrimmedKeyParts(record: ImportRecord, fields: readonly Field[]
 
 /** Trims every string in valid JSON. Two records that are equal in this form are the same payment. */
 export function withoutPadding(json: string): string {
+  if (!MAYBE_PADDED.test(json)) return json;
   return json.replace(/"[^"\\]*(?:\\.[^"\\]*)*"/g, (token) => JSON.stringify(trimmed(JSON.parse(token) as string)));
 }
 
@@ -56,8 +59,8 @@ export function trimmed(text: string): string {
  * sequence number among equal rows, starting at 1. A number above 1 is appended to the parts.
  */
 export function keyOf(parts: readonly string[], count: number): string {
-  const [only, ...others] = parts;
-  if (only !== undefined && others.length === 0 && count === 1) return only;
+  const [only] = parts;
+  if (only !== undefined && parts.length === 1 && count === 1) return only;
   return hash('sha256', JSON.stringify(count === 1 ? parts : [...parts, count]));
 }
 

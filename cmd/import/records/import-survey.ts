@@ -40,7 +40,7 @@ export class RowCounts {
   }
 
   of({ line, nth = 0 }: Position): number {
-    return this.#byRecord.get(`${line}:${nth}`) ?? 1;
+    return this.#repeats === 0 ? 1 : (this.#byRecord.get(`${line}:${nth}`) ?? 1);
   }
 
   /** The sequence number that version 0.1 assigned to every record on this line. */
@@ -82,6 +82,7 @@ interface Pair {
 export async function surveyImport(records: () => AsyncIterable<readonly ImportLine[]>, options: SurveyOptions): Promise<RowCounts> {
   await using fingerprints = new Fingerprints();
   const truncated = new TruncatedIds(options);
+  const mayRepeat = repeatRule(options);
   for await (const items of records()) {
     for (const item of items) {
       if (item.kind === 'bad') {
@@ -92,7 +93,7 @@ export async function surveyImport(records: () => AsyncIterable<readonly ImportL
         const key = keyOf(keyParts(item, options.keyFields), 1);
         const exact = exactTextOf(item, key, options);
         const content = withoutPadding(item.data);
-        fingerprints.add({ key, content, exact, line: item.line, nth: item.nth ?? 0, mayRepeat: mayRepeat(key, options) });
+        fingerprints.add({ key, content, exact, line: item.line, nth: item.nth ?? 0, mayRepeat: mayRepeat(key) });
       } catch (error) {
         // The sender reports other bad lines later.
         if (!(error instanceof RangeError)) throw error;
@@ -113,10 +114,11 @@ function exactTextOf(record: ImportRecord, key: string, { equalRows, comparesIdP
   return written === key ? undefined : written;
 }
 
-function mayRepeat(key: string, { equalRows, keyFields }: SurveyOptions): boolean {
-  if (equalRows !== undefined) return equalRows === 'once';
-  const [only, ...others] = keyFields;
-  return only !== undefined && others.length === 0 && isUniqueId(only) && !ROUNDED.test(key);
+/** Returns a function that decides whether equal rows with a key are one payment. */
+function repeatRule({ equalRows, keyFields }: SurveyOptions): (key: string) => boolean {
+  if (equalRows !== undefined) return () => equalRows === 'once';
+  const hasUniqueId = keyFields.length === 1 && keyFields.every(isUniqueId);
+  return (key) => hasUniqueId && !ROUNDED.test(key);
 }
 
 /** Whether the name of the field denotes a unique payment id. */
