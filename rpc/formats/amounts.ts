@@ -2,6 +2,8 @@
 // floating point.
 import { AMOUNT_MAX } from '../../consensus/vocabulary/accounts.ts';
 
+const DECIMALS_SUFFIX = /\/\d{1,2}$/;
+
 /** An amount that cannot be converted. The message continues a sentence that begins with the amount. */
 export class AmountError extends RangeError {
   override readonly name = 'AmountError';
@@ -22,7 +24,7 @@ export interface Decimal {
 
 /** The number of decimals that the suffix of an asset declares: 2 for `EUR/2`, 0 for `JPY`. */
 export function decimalsOf(asset: string): number {
-  return Number(/\/(\d{1,2})$/.exec(asset)?.[1] ?? 0);
+  return DECIMALS_SUFFIX.test(asset) ? Number(asset.slice(asset.lastIndexOf('/') + 1)) : 0;
 }
 
 /** An asset without its number of decimals: `EUR` for `EUR/2`. */
@@ -32,7 +34,7 @@ export function assetCode(asset: string): string {
 
 /** False for an asset such as `EUR/100`, whose suffix is not understood. A pair such as `BTC/USD` has no suffix. */
 export function hasKnownDecimals(asset: string): boolean {
-  return !asset.normalize('NFKC').includes('/') || /\/(?:\d{1,2}|[A-Z]{3,})$/.test(asset);
+  return /\/(?:\d{1,2}|[A-Z]{3,})$/.test(asset) || !asset.normalize('NFKC').includes('/');
 }
 
 /** Like `unitsOf`, for an amount that moves money: it does not assume that an unknown suffix means no decimals. */

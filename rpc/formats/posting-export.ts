@@ -4,6 +4,7 @@ import type { AccountBalance, AccountTransaction, Tags, TransactionRef } from '@
 import { assetCode, decimalText, hasKnownDecimals } from './amounts.ts';
 import { escapedLine } from './printable.ts';
 import { BYTE_ORDER_MARK, referenceText, reversibleCell } from './statement-csv.ts';
+import { type TimeZone, wallClockAt } from './time-zone.ts';
 
 /** The columns that the export of every release has. */
 export const BASE_POSTING_COLUMNS = ['id', 'date', 'account', 'amount', 'units', 'asset', 'tags', 'type', 'offset', 'timestamp'] as const;
@@ -25,7 +26,6 @@ const [OPENING_ACCOUNT, OUTSIDE_ACCOUNT] = ['equity:opening balances', 'equity:o
 const INCOME_STATEMENT_ACCOUNT = /^(?:income|revenue|expense)s?(?::|$)/i;
 /** Every posting of a transaction repeats its description, which must also fit in a cell of a spreadsheet. */
 export const DESCRIPTION_BYTES_MAX = 16_384;
-const NUMBER_COLUMNS: readonly string[] = ['amount', 'units', 'offset', 'leg'];
 
 /** The leg whose money a refund returns. `leg` counts from 0, and skips legs of zero. */
 export interface OriginalLeg {
@@ -40,8 +40,8 @@ type Exported = AccountTransaction & { readonly originalLegs?: ReadonlyMap<numbe
 type JournalSigns = 'debit-positive' | 'credit-positive';
 
 export interface EntryOptions {
-  /** The calendar day of the value date. */
-  readonly day: string;
+  /** The zone of the calendar days in a journal. */
+  readonly timeZone: TimeZone;
   readonly signs?: JournalSigns | undefined;
   /** Selects the accounts whose postings are written. Default: all. */
   readonly selects?: ((account: Pick<AccountBalance, 'id' | 'asset'>) => boolean) | undefined;
@@ -68,7 +68,8 @@ export const EXPORT_FORMATS: Readonly<Record<'csv' | 'ndjson' | 'hledger', Expor
   hledger: {
     header: 'decimal-mark .\n',
     // hledger infers the amount that balances the entry.
-    openingHeader: ({ day }) => `\n${day} ${OPENING}\n    ; ${REPORT_MARKER}\n    ${OPENING_ACCOUNT}\n`,
+    openingHeader: ({ effectiveAt, timeZone }) =>
+      `\n${dayAt(effectiveAt, timeZone)} ${OPENING}\n    ; ${REPORT_MARKER}\n    ${OPENING_ACCOUNT}\n`,
     // The result of earlier periods is equity, so that the income statement covers only this one.
     opening: ({ id, asset, balance }, { signs }) =>
       INCOME_STATEMENT_ACCOUNT.test(id) ? '' : `${journalLine(amountOf(id, asset, creditSignOf(signs) * balance))}\n`,
@@ -81,11 +82,12 @@ function rowFormat(header: string, row: (posting: Posting) => string): ExportFor
     header,
     openingHeader: () => '',
     opening: (account, options) => row(openingPosting(account, options)),
-    text: (transaction, { selects }) =>
-      postingsOf(transaction, { selects })
-        .filter(({ account, asset }) => selects?.({ id: account, asset }) ?? true)
-        .map(row)
-        .join(''),
+    text(transaction, { selects }) {
+      let text = '';
+      for (const posting of postingsOf(transaction, { selects }))
+        if (selects?.({ id: posting.account, asset: posting.asset }) ?? true) text += row(posting);
+      return text;
+    },
   };
 }
 
@@ -104,7 +106,21 @@ function creditSignOf(signs: JournalSigns | undefined): bigint {
   return signs === 'debit-positive' ? -1n : 1n;
 }
 
-type Posting = ReturnType<typeof postingsOf>[number];
+function dayAt(instant: number, timeZone: TimeZone): string {
+  return wallClockAt(instant, timeZone).toISOString().slice(0, 10);
+}
+
+interface Posting extends ReturnType<typeof amountOf>, Readonly<Record<'reverses' | 'partlyReverses' | 'reinstates', readonly string[]>> {
+  readonly id: string;
+  readonly date: string;
+  readonly tags: Tags;
+  readonly type: string;
+  readonly offset: number;
+  readonly timestamp: string;
+  readonly description: string;
+  readonly refundedLeg: { readonly id: string; readonly leg: number } | null;
+  readonly leg: number;
+}
 
 /** The data of a transaction as text, or `undefined` if it is binary or too long. */
 export function descriptionOf({ data }: AccountTransaction): string | undefined {
@@ -118,43 +134,73 @@ function needsMarker({ partlyReverses, reinstates, refundedLegs }: AccountTransa
 }
 
 /** Both postings of each leg that has a selected account. */
-function postingsOf(transaction: Exported, { signs, selects }: Omit<EntryOptions, 'day'>) {
+function postingsOf(transaction: Exported, { signs, selects }: Omit<EntryOptions, 'timeZone'>): Posting[] {
   const creditSign = creditSignOf(signs);
-  const { effectiveAt, legs, assets, tags = {}, type, offset, timestamp, reverses, partlyReverses = [], reinstates = [] } = transaction;
-  const head = { id: referenceText(transaction), date: new Date(effectiveAt).toISOString() };
-  const tail = {
-    tags: { ...tags, ...(needsMarker(transaction) && { [REFUND_MARKER]: 'true' }), ...(selects && { [REPORT_MARKER]: 'true' }) } as Tags,
-    type,
-    offset,
-    timestamp: new Date(timestamp).toISOString(),
-    reverses: reverses.map(referenceText),
-    description: descriptionOf(transaction) ?? '',
-    partlyReverses: partlyReverses.map(referenceText),
-    reinstates: reinstates.map(referenceText),
-  };
-  const posting = (account: string, units: bigint, at: number) => {
-    const refunded = transaction.originalLegs?.get(at);
+  const { effectiveAt, legs, assets, type, offset } = transaction;
+  const id = referenceText(transaction);
+  const timestamp = new Date(transaction.timestamp).toISOString();
+  const date = effectiveAt === transaction.timestamp ? timestamp : new Date(effectiveAt).toISOString();
+  let tags = transaction.tags ?? {};
+  if (needsMarker(transaction)) tags = { ...tags, [REFUND_MARKER]: 'true' };
+  if (selects !== undefined) tags = { ...tags, [REPORT_MARKER]: 'true' };
+  const description = descriptionOf(transaction) ?? '';
+  const reverses = transaction.reverses.map(referenceText);
+  const partlyReverses = transaction.partlyReverses?.map(referenceText) ?? [];
+  const reinstates = transaction.reinstates?.map(referenceText) ?? [];
+  const posting = (account: string, signed: bigint, leg: number): Posting => {
+    const refunded = transaction.originalLegs?.get(leg);
     const refundedLeg = refunded === undefined ? null : { id: referenceText(refunded.original), leg: refunded.leg };
-    return { ...head, ...amountOf(account, assets[account] ?? '', units), ...tail, refundedLeg, leg: at };
+    const { amount, units, asset } = amountOf(account, assets[account] ?? '', signed);
+    // NDJSON has this order. One literal is several times as fast as spreads.
+    return {
+      id,
+      date,
+      account,
+      amount,
+      units,
+      asset,
+      tags,
+      type,
+      offset,
+      timestamp,
+      reverses,
+      description,
+      partlyReverses,
+      reinstates,
+      refundedLeg,
+      leg,
+    };
   };
-  const isSelected = (id: string): boolean => selects?.({ id, asset: assets[id] ?? '' }) ?? true;
-  return legs.flatMap(({ from, to, amount }, at) =>
-    isSelected(from) || isSelected(to) ? [posting(from, -creditSign * amount, at), posting(to, creditSign * amount, at)] : [],
-  );
+  const isSelected = (account: string): boolean => selects?.({ id: account, asset: assets[account] ?? '' }) ?? true;
+  const postings: Posting[] = [];
+  for (const [at, { from, to, amount }] of legs.entries())
+    if (isSelected(from) || isSelected(to)) postings.push(posting(from, -creditSign * amount, at), posting(to, creditSign * amount, at));
+  return postings;
 }
 
+/** In the order of `POSTING_COLUMNS`. */
 function csvRow(posting: Posting): string {
-  const json = (value: unknown): string => (Object.keys(value ?? {}).length === 0 ? '' : JSON.stringify(value));
-  const text = (value: unknown): string => reversibleCell(typeof value === 'string' ? value : json(value));
-  const cells = POSTING_COLUMNS.map((name) => (NUMBER_COLUMNS.includes(name) ? posting[name] : text(posting[name])));
-  return `${cells.join(',')}\r\n`;
+  const { id, date, account, amount, units, asset, tags, type, offset, timestamp } = posting;
+  const { reverses, description, partlyReverses, reinstates, refundedLeg, leg } = posting;
+  const money = `${reversibleCell(account)},${amount ?? ''},${units},${reversibleCell(asset)}`;
+  const entry = `${jsonCell(tags)},${reversibleCell(type)},${offset},${reversibleCell(timestamp)}`;
+  const refunds = `${listCell(partlyReverses)},${listCell(reinstates)},${jsonCell(refundedLeg)}`;
+  return `${reversibleCell(id)},${reversibleCell(date)},${money},${entry},${listCell(reverses)},${reversibleCell(description)},${refunds},${leg}\r\n`;
+}
+
+function jsonCell(value: object | null): string {
+  return value === null || Object.keys(value).length === 0 ? '' : reversibleCell(JSON.stringify(value));
+}
+
+function listCell(ids: readonly string[]): string {
+  return ids.length === 0 ? '' : jsonCell(ids);
 }
 
 function jsonLine(posting: Posting): string {
   return `${escapedLine(JSON.stringify(posting))}\n`;
 }
 
-function journalEntry(transaction: AccountTransaction, { day, signs, selects }: EntryOptions): string {
+function journalEntry(transaction: AccountTransaction, { timeZone, signs, selects }: EntryOptions): string {
   const postings = postingsOf(transaction, { signs, selects });
   if (postings.length === 0) return '';
   const names = needsMarker(transaction) ? (['reverses', 'partlyReverses', 'reinstates'] as const) : [];
@@ -172,6 +218,7 @@ function journalEntry(transaction: AccountTransaction, { day, signs, selects }: 
     written.add(line);
     return `${line}${comment}\n`;
   });
+  const day = dayAt(transaction.effectiveAt, timeZone);
   const note = postings[0]?.description ? ` | ${postings[0].description}` : '';
   return `\n${day} (${encoded(postings[0]?.id ?? '', /\)/g)}) ${encoded(transaction.type + note, /;/g)}\n${tags.join('')}${lines.join('')}`;
 }

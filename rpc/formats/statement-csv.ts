@@ -17,6 +17,8 @@ export const BYTE_ORDER_MARK = '\ufeff';
 const FORMULA_START = /(?<=^|[;\t\r\n])(?=[\s"\p{C}]*[=+\-@＝＋－＠])|^(?=[\t\r])/gu;
 /** An apostrophe at such a position. Further apostrophes may follow it. */
 const FORMULA_GUARD = /(?<=^|[;\t\r\n])'(?=['\s"\p{C}]*[=+\-@＝＋－＠])|^'(?='*[\t\r])/gu;
+/** Most cells: empty, or starting with a letter or digit, and without a separator, a quote or trailing white space. */
+const PLAIN_CELL = /^(?:\w(?:[^",;\t\r\n]*[^\s",;])?)?$/;
 
 export interface Column<Row> {
   readonly name: string;
@@ -82,13 +84,14 @@ export function statementCsv(lines: AsyncIterable<AccountStatementLine>, layout:
 
 /** Escapes untrusted text as a CSV cell. Inserts an apostrophe before anything that could start a formula. */
 export function textCell(text: string): string {
+  if (PLAIN_CELL.test(text)) return text;
   const escaped = text.replace(FORMULA_START, "'");
   return /[",;\t\r\n]|^\s|\s$/.test(escaped) ? `"${escaped.replaceAll('"', '""')}"` : escaped;
 }
 
 /** Like `textCell`, but adds to an apostrophe that looks like an inserted one, so that `originalText` can undo it. */
 export function reversibleCell(text: string): string {
-  return textCell(text.replace(FORMULA_GUARD, "''"));
+  return PLAIN_CELL.test(text) ? text : textCell(text.replace(FORMULA_GUARD, "''"));
 }
 
 /** The text from which `reversibleCell` made a cell with this content. */

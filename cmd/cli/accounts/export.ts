@@ -5,7 +5,7 @@ import type { Account, Accounts } from '@ledgerline/client';
 import { assetCode, decimalText } from '../../../rpc/formats/amounts.ts';
 import { descriptionOf, type EntryOptions, EXPORT_FORMATS } from '../../../rpc/formats/posting-export.ts';
 import { escapedText } from '../../../rpc/formats/printable.ts';
-import { type TimeZone, UTC, wallClockAt } from '../../../rpc/formats/time-zone.ts';
+import { type TimeZone, UTC } from '../../../rpc/formats/time-zone.ts';
 import { type CommandError, type ExitCode, usageError } from '../../shared/exit.ts';
 import { FUTURE_DATE_MS_MAX, parseDate } from '../../shared/written-dates.ts';
 import type { CommandContext } from '../common/context.ts';
@@ -34,11 +34,7 @@ export async function runExport(args: ArgumentsOf<typeof EXPORT>, context: Comma
   if (args.openingBalances && args.tag?.length)
     throw usageError('--opening-balances cannot be combined with --tag', 'balances have no tags: select accounts with --prefix or --asset');
   const selects = selectionOf(args);
-  const entryAt = (time: number): EntryOptions => ({
-    day: wallClockAt(time, timeZone).toISOString().slice(0, 10),
-    signs: args.signs,
-    selects,
-  });
+  const entryOptions: EntryOptions = { timeZone, signs: args.signs, selects };
   const { streams, writeBytes, isStdoutTerminal } = context;
   const write = async (text: string): Promise<void> => {
     if (isStdoutTerminal) streams.out(escapedText(text.replaceAll('\r\n', '\n')));
@@ -52,19 +48,19 @@ export async function runExport(args: ArgumentsOf<typeof EXPORT>, context: Comma
     // A posting may be backdated by any amount, so only the start of the range narrows the read.
     const start = since > FUTURE_DATE_MS_MAX ? new Date(since - FUTURE_DATE_MS_MAX) : undefined;
     let text = format.header;
-    const append = async (part: string): Promise<void> => {
-      text += part;
-      if (text.length < CHUNK_CHARACTERS) return;
+    const flush = async (): Promise<void> => {
       if (isStdoutTerminal) progress.clear();
       await write(text);
       text = '';
     };
     if (args.openingBalances) {
-      const options = { ...entryAt(since - 1), effectiveAt: since - 1, offset };
+      const options = { ...entryOptions, effectiveAt: since - 1, offset };
       const past = { prefix: args.prefix, effectiveBefore: new Date(since), asOf: offset, onProgress: progress.onProgress, signal };
       text += format.openingHeader(options);
-      for await (const account of accounts.list(past))
-        if (account.balance !== 0n && (selects?.(account) ?? true)) await append(format.opening(account, options));
+      for await (const account of accounts.list(past)) {
+        if (account.balance !== 0n && (selects?.(account) ?? true)) text += format.opening(account, options);
+        if (text.length >= CHUNK_CHARACTERS) await flush();
+      }
     }
     let omitted = 0;
     const originalLegs = new OriginalLegs(accounts, signal);
@@ -74,9 +70,10 @@ export async function runExport(args: ArgumentsOf<typeof EXPORT>, context: Comma
       originalLegs.note(transaction);
       if (legs.length === 0 || effectiveAt < since || effectiveAt >= until) continue;
       const exported = transaction.refundedLegs ? { ...transaction, originalLegs: await originalLegs.of(transaction) } : transaction;
-      const entry = format.text(exported, entryAt(effectiveAt));
+      const entry = format.text(exported, entryOptions);
       if (entry !== '' && descriptionOf(transaction) === undefined) omitted++;
-      await append(entry);
+      text += entry;
+      if (text.length >= CHUNK_CHARACTERS) await flush();
     }
     progress.clear();
     await write(text);

@@ -15,6 +15,7 @@ import { startGateway } from '../../../../cmd/gateway/gateway.ts';
 import { createToken } from '../../../../cmd/gateway/token-edits.ts';
 import { memoryLedger } from '../../../../cmd/testkit/index.ts';
 import { EXPORT_FORMATS } from '../../../../rpc/formats/posting-export.ts';
+import { UTC } from '../../../../rpc/formats/time-zone.ts';
 import type { CallerRole } from '../../../../rpc/http/api-context.ts';
 import { problemResponse } from '../../../../rpc/http/problem.ts';
 import { HttpClient } from '../../../support/http-client.ts';
@@ -354,8 +355,8 @@ test('an export of postings identifies a transaction of another caller by its of
   context.after(() => scoped.close());
   const { value } = await scoped.accounts().transactions({ since: offset })[Symbol.asyncIterator]().next();
   for (const { text } of Object.values(EXPORT_FORMATS)) {
-    assert.ok(text(value, { day: '2026-01-01' }).includes(`offset ${offset}`));
-    assert.doesNotMatch(text(value, { day: '2026-01-01' }), /secret|undefined/);
+    assert.ok(text(value, { timeZone: UTC }).includes(`offset ${offset}`));
+    assert.doesNotMatch(text(value, { timeZone: UTC }), /secret|undefined/);
   }
 });
 
