@@ -16,6 +16,13 @@ export interface ReversalRecords {
   readonly offsets: readonly number[];
 }
 
+/** The offsets for which `readReversals` may find something, from one read of the index. Rejects with `HistoryError`. */
+export async function reversedAmong(history: AccountHistory, originals: readonly number[]): Promise<Set<number>> {
+  const records = await history.records([...originals.map(reversedId), ...originals.map((original) => stepId(original, 1))]);
+  if (records === UNAVAILABLE) throw new HistoryError(records);
+  return new Set(originals.filter((_, at) => (records[at] ?? records[originals.length + at]) !== undefined));
+}
+
 /** `undefined` if nothing has been returned. Rejects with `HistoryError`. */
 export async function readReversals(
   history: AccountHistory,

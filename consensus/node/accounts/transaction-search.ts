@@ -19,7 +19,7 @@ import type { AccountHistory, LoggedTransaction } from './account-history.ts';
 import { HistoryError } from './leg-chain.ts';
 import { readSlice, recordsOf, type Slice } from './ordered-reads.ts';
 import type { ReadPacer } from './read-pacer.ts';
-import { readReversals } from './reversal-records.ts';
+import { readReversals, reversedAmong } from './reversal-records.ts';
 import { type VisibleTransaction, visibleTransaction } from './scoped-reads.ts';
 
 /** A search without tags takes this many consecutive offsets as its candidates. */
@@ -29,6 +29,8 @@ const CONSECUTIVE_CANDIDATES = 1_024;
  * candidate would reveal which transaction has a hidden tag.
  */
 const SCOPED_REST_STEP = 1_024;
+/** The candidates whose reversals are looked up together. Each takes two ids of a lookup. */
+const PROBED_CANDIDATES = 32;
 
 type Reversals = Pick<FoundTransaction, 'reversedBy' | 'reversible' | 'reversalOffsets'>;
 const NO_REVERSALS: Reversals = { reversedBy: undefined, reversible: [], reversalOffsets: [] };
@@ -65,7 +67,8 @@ export class TransactionSearch {
   async transactionAt(offset: number, { ownOnly }: Pick<KeyedQuery, 'ownOnly'>): Promise<FoundTransaction | undefined> {
     const logged = await this.#read(offset);
     const visible = visibleTransaction(this.#parts.grant, logged.posted);
-    return visible !== undefined && (ownOnly ? visible.isOwn : visible.showsKey) ? this.#found(logged, visible) : undefined;
+    if (visible === undefined || !(ownOnly ? visible.isOwn : visible.showsKey)) return undefined;
+    return this.#found(logged, visible, await this.#reversalsOf(offset, visible));
   }
 
   /** `undefined` unless the offset is in the local log. A search must not fail or wait only for its position. */
@@ -80,7 +83,7 @@ export class TransactionSearch {
 
   /** Ends early if `isTimeUp`, even without a match. */
   async page(query: PageQuery, range: OffsetRange, isTimeUp: () => boolean): Promise<AnswerOf<'transactions'>> {
-    const { grant } = this.#parts;
+    const { grant, history } = this.#parts;
     const tags = splitTags(query.tags);
     const prefixes = tags.map(tagPrefix);
     const countMax = Math.min(query.limit ?? STATEMENT_PAGE_LINES_MAX, STATEMENT_PAGE_LINES_MAX);
@@ -101,12 +104,17 @@ export class TransactionSearch {
     while (rest.since < rest.until) {
       const candidates =
         tags.length === 0 || query.candidates ? await untaggedOffsets(rest, query) : await this.#taggedOffsets(prefixes, rest, query);
-      for (const offset of candidates.offsets) {
+      let probed = { until: 0, reversed: new Set<number>() };
+      for (const [at, offset] of candidates.offsets.entries()) {
         const logged = (await this.#mayMatch(prefixes, offset)) ? await this.#read(offset) : undefined;
         const visible = logged !== undefined && isSearched(logged, query) ? visibleTransaction(grant, logged.posted) : undefined;
         skip({ since: offset, until: offset + 1 });
         if (logged !== undefined && visible !== undefined && isMatch(visible.fields, tags, query)) {
-          const found = await this.#found(logged, visible);
+          if (at >= probed.until) {
+            const until = at + Math.min(PROBED_CANDIDATES, countMax - transactions.length);
+            probed = { until, reversed: await reversedAmong(history, candidates.offsets.slice(at, until)) };
+          }
+          const found = this.#found(logged, visible, probed.reversed.has(offset) ? await this.#reversalsOf(offset, visible) : NO_REVERSALS);
           transactions.push(found);
           bytes += sizeOf(found);
           reported = rest;
@@ -165,10 +173,11 @@ export class TransactionSearch {
   }
 
   /** Copies the bytes, so that a page does not keep its log entries in memory. */
-  async #found(
+  #found(
     { offset, entry }: LoggedTransaction,
-    { transaction, outcome, fields, showsKey }: VisibleTransaction,
-  ): Promise<FoundTransaction> {
+    { transaction, outcome, fields }: VisibleTransaction,
+    { reversedBy, reversible, reversalOffsets }: Reversals,
+  ): FoundTransaction {
     const { table } = this.#parts;
     const assetOf = (id: ByteString) => table.assetOf(defined(table.find(id), 'an account of an outcome'));
     return {
@@ -178,7 +187,9 @@ export class TransactionSearch {
       transaction: new Uint8Array(transaction),
       outcome: new Uint8Array(outcome),
       assets: fields.accounts.map(({ id }) => ({ id, asset: assetOf(id) })),
-      ...(await this.#reversalsOf(offset, { showsKey })),
+      reversedBy,
+      reversible,
+      reversalOffsets,
     };
   }
 
