@@ -3,12 +3,10 @@ import { BASE_POSTING_COLUMNS } from '../../../rpc/formats/posting-export.ts';
 import { CommandError, usageError } from '../../shared/exit.ts';
 import { type Field, fieldValueCount, positionsOf } from '../formats/field-path.ts';
 import type { BadLine, ImportLine, ImportRecord } from '../formats/import-records.ts';
-import type { ImportReporter } from '../records/import-client.ts';
+import { type ImportReporter, REPORTED_MAX } from '../records/import-client.ts';
 import { isAssetField } from './declared-assets.ts';
 import type { RowFile } from './row-file.ts';
 
-/** Bad lines and warnings beyond this many are only counted. */
-const REPORTED_MAX = 20;
 /** Limits the memory for field names, which can differ in every line of JSON. */
 const FIELD_NAMES_MAX = 1_000;
 

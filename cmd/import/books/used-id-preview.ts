@@ -2,16 +2,13 @@
 // it, as it does in the real run.
 
 import { defined } from '../../../consensus/vocabulary/assert.ts';
-import type { ImportClient } from '../records/import-client.ts';
+import { type ImportClient, REPORTED_MAX } from '../records/import-client.ts';
 import { lookupPages } from '../records/lookup-pages.ts';
 import { EXPIRED } from './grant-probe.ts';
 import { isUnused, type PredictedDeclines } from './predicted-declines.ts';
 import type { RowFile } from './row-file.ts';
 import { type FileTransfer, type RequestOptions, requestOf } from './transfer-rows.ts';
 import { rowFailure, TAKEN_ID_CODES } from './transfer-sending.ts';
-
-/** Further rows are only counted. */
-const REPORTED_MAX = 20;
 
 interface PreviewOptions extends RequestOptions {
   readonly file: RowFile;

@@ -2,6 +2,9 @@
 import type { Ledgerline } from '@ledgerline/client';
 import type { StartProgress } from '../../shared/progress.ts';
 
+/** The rows that get a note of one kind. Further ones are only counted. */
+export const REPORTED_MAX = 20;
+
 export interface ImportReporter {
   /** Receives one line for the user, such as a warning or a skipped row. */
   readonly note: (text: string) => void;

@@ -7,14 +7,12 @@ import { KEY_BYTES_MAX } from '../../../consensus/vocabulary/limits.ts';
 import { ignoring } from '../../shared/assets.ts';
 import type { ImportLine, ImportRecord } from '../formats/import-records.ts';
 import { type TextEncoding, UTF_8, WINDOWS_1252 } from '../formats/text-encoding.ts';
-import type { ImportClient } from './import-client.ts';
+import { type ImportClient, REPORTED_MAX } from './import-client.ts';
 import { keyOf, trimmed, untrimmedKeyParts } from './import-key.ts';
 import type { ImportPlan } from './import-plan.ts';
 import type { RowCounts } from './import-survey.ts';
 import { lookupPages } from './lookup-pages.ts';
 
-/** Further records are omitted without a note. */
-const REPORTED_MAX = 20;
 /** The encodings whose words could pass for Windows-1252. A file in Unicode may be in one, or converted from one. */
 const MISREAD_ENCODINGS = ['utf-8', 'windows-1250', 'windows-1254', 'windows-1257', 'iso-8859-2'];
 const NON_ASCII = /[^ -~]/;
