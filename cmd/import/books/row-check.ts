@@ -9,6 +9,8 @@ import type { RowFile } from './row-file.ts';
 
 /** Limits the memory for field names, which can differ in every line of JSON. */
 const FIELD_NAMES_MAX = 1_000;
+/** The flags whose fields affect no amount, limit, link or search. */
+const FREE_TEXT_FLAGS = ['--column description', '--column metadata'];
 
 export interface ValidRow {
   readonly kind: 'row';
@@ -64,7 +66,9 @@ export async function checkRows(file: RowFile, pass: RowPass<ValidRow>, { note }
     }
   }
   for (const [loss, line] of losses) note(`warning: ${file.name}: from line ${line}: ${loss}`);
-  if (found.rows + found.bad > 0) for (const warning of absent.warnings([...names])) note(`warning: ${warning}`);
+  absent.checkCurrency([...names]);
+  if ((first === undefined || file.skipBad) && found.rows > 0) absent.checkOnlyFreeText();
+  if (found.rows + found.bad > 0) for (const warning of absent.warnings()) note(`warning: ${warning}`);
   else note(file.hasOmitted() ? `every row of ${file.name} is already imported` : `warning: ${file.name} has no rows`);
   const ignored = ignoredFields([...names], file);
   if (ignored.length > 0) note(`ignored ${file.isCsv ? 'columns' : 'fields'}: ${ignored.join(', ')}`);
@@ -111,10 +115,7 @@ function ignoredFields(names: readonly string[], { keyFields, columns, tagColumn
   return names.filter((name, at) => !positions.has(at) && (columns.has('asset') || !isAssetField(name)));
 }
 
-/**
- * Finds the fields that `--column` and `--tag` name, but that no record of a JSON file has. Unlike a column of CSV, an
- * optional field may rightly be missing from a whole file, so that is an error only if it disables a check.
- */
+/** Finds the fields that `--column` and `--tag` name, but that no record of a JSON file has, not even as `null`. */
 class AbsentFields {
   readonly #file: RowFile;
   /** By the flag that names them. */
@@ -130,15 +131,28 @@ class AbsentFields {
   }
 
   /** `names` are the fields of all records. Throws a `CommandError` if their currency would go unchecked. */
-  warnings(names: readonly string[]): string[] {
-    const { name: file } = this.#file;
-    const textOf = ([flag, { name }]: readonly [string, Field]): string => `${file}: no record has the field '${name}' of ${flag}`;
-    const asset = [...this.#absent].find(([flag]) => flag === '--column asset');
+  checkCurrency(names: readonly string[]): void {
     const currency = names.find(isAssetField);
-    if (asset === undefined || currency === undefined) return [...this.#absent].map(textOf);
+    if (currency === undefined || !this.#absent.has('--column asset')) return;
     throw usageError(
-      `${textOf(asset)}, so '${currency}' would not be checked`,
+      `${this.#textOf('--column asset')}, so '${currency}' would not be checked`,
       'nothing was sent: correct the name, or ignore the currency with --column asset=',
     );
+  }
+
+  /** Throws a `CommandError` if a misspelled name would commit something that no rerun can correct. */
+  checkOnlyFreeText(): void {
+    const flag = [...this.#absent.keys()].find((one) => !FREE_TEXT_FLAGS.includes(one));
+    if (flag === undefined) return;
+    const nextStep = flag.startsWith('--tag') ? `omit ${flag}` : `pass ${flag}=`;
+    throw usageError(this.#textOf(flag), `nothing was sent: correct the name. If this file has no such values, ${nextStep}`);
+  }
+
+  warnings(): string[] {
+    return [...this.#absent.keys()].map((flag) => this.#textOf(flag));
+  }
+
+  #textOf(flag: string): string {
+    return `${this.#file.name}: no record has the field '${this.#absent.get(flag)?.name}' of ${flag}`;
   }
 }

@@ -13,11 +13,39 @@ test('a misspelled asset field of a JSON file does not turn off the check of its
   const message = /USAGE: .*no record has the field 'curency'.*'currency'.*--column asset=/s;
   for (const flags of ['', ' --skip-bad', ' --dry-run'])
     await refuses(`--transfers --column asset=curency${flags}`, dollars, message, EXIT.usage);
-  await imports('--transfers --column asset=currency', JSON.stringify(row));
+  await imports('--transfers --column asset=currency', JSON.stringify({ ...row, currency: null }));
   assert.equal(balance('shop'), 500n);
 });
 
-test('a flag that names a field which no JSON record has gets a warning', async () => {
+const ACCOUNT = { id: 'a', asset: 'EUR/2' };
+const TRANSFER = { id: 'a', from: 'bank', to: 'shop', units: 1 };
+const POSTINGS = [
+  { id: 'p', date: '2020-01-05', account: 'bank', units: -1 },
+  { id: 'p', date: '2020-01-05', account: 'shop', units: 1 },
+];
+const DECISIVE_FLAGS = [
+  ...['min', 'max', 'budget', 'budgetGroups', 'tags'].map((name) => ['--accounts', `--column ${name}`, [ACCOUNT]] as const),
+  ...['reverses', 'tags', 'asset'].map((name) => ['--transfers', `--column ${name}`, [TRANSFER]] as const),
+  ...['reverses', 'tags', 'commodity'].map((name) => ['--postings', `--column ${name}`, POSTINGS] as const),
+  ['--transfers', '--tag order', [TRANSFER]],
+] as const;
+
+for (const [kind, flag, records] of DECISIVE_FLAGS)
+  test(`${kind} is refused if no JSON record has the field of ${flag}, and its next step sends the same requests`, async () => {
+    const { imports, refuses } = stubBooks();
+    const fileOf = (fields: object) => records.map((record) => JSON.stringify({ ...record, ...fields })).join('\n');
+    const nextStep = flag.startsWith('--tag') ? `omit ${flag}` : `pass ${flag}=`;
+    const message = new RegExp(`USAGE: .*no record has the field 'extra' of ${flag}\\n.*${nextStep}$`);
+    for (const more of ['', ' --skip-bad', ' --dry-run']) await refuses(`${kind} ${flag}=extra${more}`, fileOf({}), message, EXIT.usage);
+    assert.equal((await imports(`${kind} ${flag}=extra`, fileOf({ extra: '' }))).committed, 1);
+    assert.equal((await imports(flag.startsWith('--tag') ? kind : `${kind} ${flag}=`, fileOf({}))).duplicates, 1);
+  });
+
+test('a date or an id that no JSON record has makes every line bad', async () => {
+  for (const name of ['date', 'id']) await stubBooks().refuses(`--transfers --column ${name}=extra`, JSON.stringify(TRANSFER), /BAD_LINE/);
+});
+
+test('a description or metadata that no JSON record has gets a warning', async () => {
   const { imports } = stubBooks();
   const transfer = { from: 'bank', to: 'shop', units: 1 };
   const posting = { id: 'p', date: '2020-01-05' };
@@ -29,14 +57,11 @@ test('a flag that names a field which no JSON record has gets a warning', async 
   for (const [kind, column, first, second] of files) {
     const content = `${JSON.stringify(first)}\n${JSON.stringify({ ...second, more: { memo: '{}' } })}\n`;
     const warningsOf = async (field: string) => {
-      const { notes } = await imports(`${kind} --dry-run --column ${column}=${field} --tag note=${field}`, content);
+      const { notes } = await imports(`${kind} --dry-run --column ${column}=${field}`, content);
       return notes.match(/no record has.*/g) ?? [];
     };
     assert.deepEqual(await warningsOf('more.memo'), []);
-    assert.deepEqual(await warningsOf('more.mem'), [
-      `no record has the field 'more.mem' of --column ${column}`,
-      "no record has the field 'more.mem' of --tag note",
-    ]);
+    assert.deepEqual(await warningsOf('more.mem'), [`no record has the field 'more.mem' of --column ${column}`]);
   }
 });
 
