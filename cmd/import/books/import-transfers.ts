@@ -7,10 +7,12 @@ import type { BadLine } from '../formats/import-records.ts';
 import { AbsentIds } from '../records/absent-ids.ts';
 import { checkKeyFields, type Match, type SharedContent } from '../records/changed-key-fields.ts';
 import type { ImportClient } from '../records/import-client.ts';
+import { KeySample } from '../records/key-sample.ts';
+import { DeferredCheck, type PageCheck } from './deferred-check.ts';
 import { repeatsExported } from './exported-journal.ts';
 import { isScoped } from './grant-probe.ts';
 import { openAccounts, probeAccounts } from './import-accounts.ts';
-import { checkFirstUses, missingAccounts, withNeededOverdrafts } from './missing-accounts.ts';
+import { firstUsesCheck, missingAccounts, withNeededOverdrafts } from './missing-accounts.ts';
 import { surveyPostings } from './posting-groups.ts';
 import { postedTransfers } from './posting-rows.ts';
 import { PredictedDeclines } from './predicted-declines.ts';
@@ -19,10 +21,10 @@ import { previewRefunds } from './refund-preview.ts';
 import { ReversedRows } from './reversed-rows.ts';
 import { checkedRows, checkRows } from './row-check.ts';
 import type { RowFile, RowSettings } from './row-file.ts';
-import { splitAmounts, withoutSplitAmounts } from './split-amounts.ts';
+import { SplitAmounts } from './split-amounts.ts';
 import { type FileTransfer, type Leg, legsText, transfersOf } from './transfer-rows.ts';
 import { type CheckedFile, noTotals, probeTransfers, TransferSender, withTotals } from './transfer-sending.ts';
-import { refuseUndatedRows, unmappedDateColumn } from './unmapped-dates.ts';
+import { undatedRowsCheck, unmappedDateColumn } from './unmapped-dates.ts';
 import { previewUsedIds } from './used-id-preview.ts';
 
 /** The number of reads in flight. */
@@ -37,20 +39,30 @@ export async function checkTransfers(file: RowFile, settings: RowSettings, clien
   const reversed = new ReversedRows();
   const groups = settings.kind === 'postings' ? await surveyPostings(file) : undefined;
   const dateColumn = settings.kind === 'transfers' ? await unmappedDateColumn(file) : undefined;
-  const split = await splitAmounts(file);
+  const split = new SplitAmounts(file, client);
   const pass = (view: RowFile) =>
     withoutAbsentIds(
-      withoutSplitAmounts(groups === undefined ? transfersOf(view) : postedTransfers(view, groups), split, { file, client }),
+      split.without(groups === undefined ? transfersOf(view) : postedTransfers(view, groups)),
       new AbsentIds(client, file.accounts.partition),
     );
   const unopened = settings.opensAccounts ? await missingAccounts(file) : [];
   const options = { client, type: settings.type, force: settings.force };
   const predicted = new PredictedDeclines(file, options);
-  const check = await checkRows({ ...file, records: () => reversed.survey(file) }, (view) => predicted.check(pass(view)), client);
-  await checkKeyFields({ ...file, partition: file.accounts.partition, wayOut: OTHER_PAYMENTS }, client, (matches) =>
+  const sample = new KeySample(file.keyFields);
+  const hasPositions = file.origin === 'hledger' && file.keyFields[0]?.name === 'txnidx';
+  const undated = new DeferredCheck(dateColumn === undefined ? undefined : undatedRowsCheck(dateColumn, file, client));
+  const positions = new DeferredCheck(hasPositions ? positionsCheck(file, client) : undefined);
+  const firstUses = new DeferredCheck(file.skipBad ? undefined : firstUsesCheck(unopened, file, client.signal));
+  // One pass serves every check that sends no request and needs no later row.
+  const check = await checkRows(
+    { ...file, records: () => sample.survey(split.survey(reversed.survey(file))) },
+    (view) => firstUses.survey(positions.survey(undated.survey(predicted.check(pass(view))))),
+    client,
+  );
+  await checkKeyFields({ ...file, partition: file.accounts.partition, wayOut: OTHER_PAYMENTS, sample: () => sample }, client, (matches) =>
     sharedMoney(matches, checkedRows(file, pass), { file, client }),
   );
-  if (dateColumn !== undefined) await refuseUndatedRows(dateColumn, checkedRows(file, pass), { file, client });
+  undated.report();
   await reversed.findOriginals(file);
   const missing = await withNeededOverdrafts(unopened, reversed.ordered(checkedRows(file, pass)));
   if (settings.isDryRun && reversed.hasReversals)
@@ -59,8 +71,8 @@ export async function checkTransfers(file: RowFile, settings: RowSettings, clien
     await probeAccounts(missing, file, client.signal);
     await probeTransfers(checkedRows(file, pass), file, options);
   }
-  if (file.origin === 'hledger' && file.keyFields[0]?.name === 'txnidx') await checkPositions(file, checkedRows(file, pass), client);
-  if (missing.length > 0 && !file.skipBad) await checkFirstUses(missing, checkedRows(file, pass), { file, signal: client.signal });
+  positions.report();
+  firstUses.report();
   const used = settings.isDryRun
     ? await previewUsedIds(checkedRows(file, pass), { ...options, file, predicted })
     : { skipped: 0, declined: 0 };
@@ -127,13 +139,13 @@ async function* withoutAbsentIds(pages: AsyncIterable<Page>, ids: AbsentIds): As
 }
 
 /**
- * Throws a `CommandError` if the id of an entry is committed with other legs or another date. The id of an hledger
+ * Fails with a `CommandError` if the id of an entry is committed with other legs or another date. The id of an hledger
  * entry is its position in the journal. An inserted entry gives the last one an unused id, under which it would be
- * posted again, so the used ids are compared with the log before anything is sent. Also throws at an entry
+ * posted again, so the used ids are compared with the log before anything is sent. Also fails at an entry
  * that the ledger has under its code.
  */
-async function checkPositions(file: RowFile, entries: AsyncIterable<readonly FileTransfer[]>, client: ImportClient): Promise<void> {
-  for await (const items of entries) {
+function positionsCheck(file: RowFile, client: ImportClient): PageCheck {
+  return async (items) => {
     for (let at = 0; at < items.length; at += READS_MAX) {
       const page = items.slice(at, at + READS_MAX);
       const repeats = await Promise.all(page.map((entry) => repeatsExported(entry, file, client)));
@@ -148,7 +160,7 @@ async function checkPositions(file: RowFile, entries: AsyncIterable<readonly Fil
       const message = `${file.name}: line ${entry.line}: another entry was imported as '${entry.key}'`;
       throw new CommandError(message, { exit: EXIT.conflict, code: 'KEY_REUSED', hint: POSITION_HINT });
     }
-  }
+  };
 }
 
 async function isConflict({ key, legs, effectiveAt }: FileTransfer, { accounts }: RowFile, signal: AbortSignal): Promise<boolean> {

@@ -6,6 +6,7 @@ import { ignoring } from '../../shared/assets.ts';
 import { CommandError, EXIT } from '../../shared/exit.ts';
 import type { Currencies } from './currencies.ts';
 import { AssetCheck } from './declared-assets.ts';
+import type { PageCheck } from './deferred-check.ts';
 import { exactDecimals } from './hledger-quotients.ts';
 import type { AccountRow } from './import-accounts.ts';
 import { type Posting, postingOf, subaccountOf } from './posting-rows.ts';
@@ -87,15 +88,12 @@ export async function withNeededOverdrafts(
   return missing.map((row) => (balances.has(row.account.id) ? row : { ...row, account: { ...row.account, min: null } }));
 }
 
-/** Throws if the id of the first transaction of a missing account is committed. An account cannot be deleted. */
-export async function checkFirstUses(
-  missing: readonly AccountRow[],
-  transfers: AsyncIterable<readonly FileTransfer[]>,
-  { file, signal }: { readonly file: RowFile; readonly signal: AbortSignal },
-): Promise<void> {
+/** Fails if the id of the first transaction of a missing account is committed. An account cannot be deleted. */
+export function firstUsesCheck(missing: readonly AccountRow[], file: RowFile, signal: AbortSignal): PageCheck {
   const unchecked = new Set(missing.map(({ account }) => account.id));
   const read = ({ key }: FileTransfer) => file.accounts.transaction(key, { signal }).catch(ignoring('COMPACTED', 'FORBIDDEN', 'INVALID'));
-  for await (const items of transfers) {
+  return async (items) => {
+    if (unchecked.size === 0) return;
     const rows = items.filter(({ legs }) => legs.flatMap(({ from, to }) => [unchecked.delete(from), unchecked.delete(to)]).includes(true));
     while (rows.length > 0) {
       const page = rows.splice(0, READS_IN_FLIGHT_MAX);
@@ -109,8 +107,7 @@ export async function checkFirstUses(
         hint: 'nothing was sent: compare it with `ledgerline accounts transaction`, or skip it with --skip-bad. Another --key-prefix posts every row again, so pass it only if the ids are those of another file',
       });
     }
-    if (unchecked.size === 0) return;
-  }
+  };
 }
 
 /** The commodities of each account. Bad lines are reported later. */

@@ -1,6 +1,6 @@
 // Finds the rows in which an unquoted comma may have split the amount, as in `12,500`, although they have the right
 // number of cells, because they omit the last one. The other rows show whether the next column holds numbers.
-import type { BadLine, ImportRecord } from '../formats/import-records.ts';
+import type { BadLine, ImportLine, ImportRecord } from '../formats/import-records.ts';
 import type { ImportClient } from '../records/import-client.ts';
 import { isUnused } from './predicted-declines.ts';
 import { orBadLine } from './row-check.ts';
@@ -26,8 +26,44 @@ interface Pair {
   readonly next: string;
 }
 
+export class SplitAmounts {
+  readonly #file: RowFile;
+  readonly #client: ImportClient;
+  /** `undefined` while no row may be split. */
+  #byKey: ReadonlyMap<string, BadLine> | undefined;
+
+  constructor(file: RowFile, client: ImportClient) {
+    this.#file = file;
+    this.#client = client;
+  }
+
+  /** Passes the records on. Before the first one that may be split, it judges the whole file. */
+  async *survey(records: AsyncIterable<readonly ImportLine[]>): AsyncGenerator<readonly ImportLine[]> {
+    const pairs = pairsOf(this.#file);
+    const isSuspect = (item: ImportLine): boolean => item.kind === 'record' && pairs.some((pair) => maySplit(item, pair, this.#file));
+    for await (const items of records) {
+      if (this.#byKey === undefined && pairs.length > 0 && items.some(isSuspect)) this.#byKey = await splitAmounts(this.#file);
+      yield items;
+    }
+  }
+
+  /** The rows must have passed `survey`. One whose key is used cannot move money again, so it gets only a warning. */
+  async *without(pages: AsyncIterable<Page>): AsyncGenerator<Page> {
+    for await (const page of pages) {
+      const items = [...page];
+      for (const [at, item] of page.entries()) {
+        const bad = item.kind === 'row' ? this.#byKey?.get(item.key) : undefined;
+        if (item.kind === 'bad' || bad === undefined) continue;
+        const warning = `${bad.reason}. It is already imported, so post any difference as a new transfer`;
+        items[at] = (await isUnused(item.key, this.#file, this.#client)) ? bad : { ...item, warning };
+      }
+      yield items;
+    }
+  }
+}
+
 /** Makes up to two passes for each amount column. Returns the bad lines by the key of their transaction. */
-export async function splitAmounts(file: RowFile): Promise<ReadonlyMap<string, BadLine>> {
+async function splitAmounts(file: RowFile): Promise<ReadonlyMap<string, BadLine>> {
   const found = new Map<string, BadLine>();
   const reader = new RowReader(file);
   for (const pair of pairsOf(file)) {
@@ -40,24 +76,6 @@ export async function splitAmounts(file: RowFile): Promise<ReadonlyMap<string, B
       }
   }
   return found;
-}
-
-/** A row whose key is used cannot move money again, so it gets only a warning. */
-export async function* withoutSplitAmounts(
-  pages: AsyncIterable<Page>,
-  split: ReadonlyMap<string, BadLine>,
-  { file, client }: { readonly file: RowFile; readonly client: ImportClient },
-): AsyncGenerator<Page> {
-  for await (const page of pages) {
-    const items = [...page];
-    for (const [at, item] of page.entries()) {
-      const bad = item.kind === 'row' ? split.get(item.key) : undefined;
-      if (item.kind === 'bad' || bad === undefined) continue;
-      const warning = `${bad.reason}. It is already imported, so post any difference as a new transfer`;
-      items[at] = (await isUnused(item.key, file, client)) ? bad : { ...item, warning };
-    }
-    yield items;
-  }
 }
 
 /** An id, an account or another amount in the next column has checks of its own. */

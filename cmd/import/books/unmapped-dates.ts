@@ -7,9 +7,9 @@ import { DATE_ORDERS, parseDate } from '../../shared/written-dates.ts';
 import { positionsOf } from '../formats/field-path.ts';
 import type { ImportClient } from '../records/import-client.ts';
 import { lookupPages } from '../records/lookup-pages.ts';
+import type { PageCheck } from './deferred-check.ts';
 import { isUnused } from './predicted-declines.ts';
 import type { RowFile } from './row-file.ts';
-import type { FileTransfer } from './transfer-rows.ts';
 
 /** A column without a date in this many rows does not hold dates. */
 const SEARCHED_ROWS_MAX = 1_000;
@@ -20,14 +20,10 @@ const DATE_NAMES = [
   /^(?:(?:buchungs|valuta)?datum|buchungstag|valuta|wertstellung|fecha)$/,
 ];
 
-/** Throws a usage error at the first row with an unused key. `name` comes from `unmappedDateColumn`. */
-export async function refuseUndatedRows(
-  name: string,
-  rows: AsyncIterable<readonly FileTransfer[]>,
-  { file, client }: { readonly file: RowFile; readonly client: ImportClient },
-): Promise<void> {
-  for await (const items of rows)
-    for (const page of lookupPages(items)) {
+/** Fails with a usage error at the first row with an unused key. `name` comes from `unmappedDateColumn`. */
+export function undatedRowsCheck(name: string, file: RowFile, client: ImportClient): PageCheck {
+  return async (rows) => {
+    for (const page of lookupPages(rows)) {
       const row = page[(await Promise.all(page.map(({ key }) => isUnused(key, file, client)))).indexOf(true)];
       if (row === undefined) continue;
       throw usageError(
@@ -35,6 +31,7 @@ export async function refuseUndatedRows(
         `nothing was sent: pass ${shellLine(['--column', `date=${name}`])} to book each row on its date. Pass --column date= to ignore the dates, as you must if some of these rows were imported without them`,
       );
     }
+  };
 }
 
 /** The column that seems to have the value dates, unless the user has mapped one or turned them off. */

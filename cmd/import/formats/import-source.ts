@@ -170,13 +170,15 @@ export class ImportSource {
 
   /** Reads only up to the file's size when it was opened, because lines appended later have not been validated. */
   async *#raw(): AsyncGenerator<Buffer> {
-    while (this.position < this.bytes) {
+    // A pass may start while another is suspended.
+    for (let position = 0; position < this.bytes; ) {
       this.#signal.throwIfAborted();
-      const chunk = Buffer.allocUnsafe(Math.min(CHUNK_BYTES, this.bytes - this.position));
-      const { bytesRead } = await readAt(this.#file.fd, chunk, 0, chunk.length, this.position);
+      const chunk = Buffer.allocUnsafe(Math.min(CHUNK_BYTES, this.bytes - position));
+      const { bytesRead } = await readAt(this.#file.fd, chunk, 0, chunk.length, position);
       if (bytesRead === 0)
         throw usageError(`${this.name}: it became shorter while it was read`, 'import a file that is not being modified');
-      this.position += bytesRead;
+      position += bytesRead;
+      this.position = position;
       yield chunk.subarray(0, bytesRead);
     }
   }

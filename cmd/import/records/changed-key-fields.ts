@@ -5,16 +5,15 @@ import { KEY_BYTES_MAX } from '../../../consensus/vocabulary/limits.ts';
 import { ignoring } from '../../shared/assets.ts';
 import { CommandError, EXIT } from '../../shared/exit.ts';
 import { shellLine } from '../../shared/shell.ts';
-import type { ImportLine, ImportRecord } from '../formats/import-records.ts';
+import type { ImportRecord } from '../formats/import-records.ts';
 import type { ImportClient } from './import-client.ts';
 import { keyOf, keyParts } from './import-key.ts';
 import type { ImportPlan } from './import-plan.ts';
 import type { RowCounts } from './import-survey.ts';
-import { type KeyChoice, type KeyChoices, otherKeyChoices } from './key-choices.ts';
+import type { KeyChoice } from './key-choices.ts';
+import type { KeySample } from './key-sample.ts';
 import { lookupPages } from './lookup-pages.ts';
 
-/** Bounds the delay of an import to seconds. Of a file that needs more, evenly spaced rows are checked. */
-const LOOKUPS_MAX: Readonly<Record<keyof KeyChoices, number>> = { orders: 6_000, near: 2_000, far: 2_000 };
 /** Such as the numbers of a batch and of its line, which a row of another file may have too. */
 const COUNTER = /^\d{1,3}$/;
 
@@ -26,7 +25,8 @@ export interface KeyedFile extends Pick<ImportPlan, 'keyFields' | 'partition'> {
   /** Ends the hint for other key fields: how to import rows that only resemble the earlier ones. */
   readonly wayOut: string;
   readonly counts: RowCounts;
-  readonly records: () => AsyncIterable<readonly ImportLine[]>;
+  /** It is called only if the keys need a check. */
+  readonly sample: () => KeySample | Promise<KeySample>;
 }
 
 interface Row {
@@ -56,19 +56,17 @@ export async function checkKeyFields(
   { ledger, signal }: ImportClient,
   compare: (matches: readonly Match[]) => Promise<SharedContent>,
 ): Promise<void> {
-  const { keyFields, partition } = file;
+  const { partition } = file;
   const lookUp = (key: string) => ledger.lookup(key, { partition, signal, linearizable: true }).catch(ignoring('FORBIDDEN', 'INVALID'));
   // A prefix asks for new keys. A caller whose grant has a key prefix cannot have written a hashed key.
   if (file.keyPrefix !== '' || (await lookUp(keyOf([], 1))) === undefined) return;
-  const choices = otherKeyChoices(keyFields, await columnsOf(file));
-  const kinds = (['orders', 'near', 'far'] as const).filter((kind) => choices[kind].length > 0);
-  const rowsMax = (kind: keyof KeyChoices): number => Math.floor(LOOKUPS_MAX[kind] / (choices[kind].length + 1));
-  if (kinds.length === 0) return;
-  const sample = await sampleOf(file, Math.max(...kinds.map(rowsMax)));
-  const unused = await collect(sample, async (row) => ((await lookUp(row.key))?.kind === 'not-yet' ? [row] : []));
-  for (const kind of kinds) {
-    const rows = evenlySpaced(unused, rowsMax(kind));
-    const candidates = choices[kind].flatMap((choice) => rows.map((row) => ({ ...row, choice, isReordered: kind === 'orders' })));
+  const sample = await file.sample();
+  // The postings of a transaction share its key.
+  const byKey = new Map(sample.records.flatMap((record) => rowOf(record, file.keyFields, file)).map((row) => [row.key, row]));
+  const unused = await collect([...byKey.values()], async (row) => ((await lookUp(row.key))?.kind === 'not-yet' ? [row] : []));
+  for (const { kind, choices, rowsMax } of sample.searches) {
+    const rows = evenlySpaced(unused, rowsMax);
+    const candidates = choices.flatMap((choice) => rows.map((row) => ({ ...row, choice, isReordered: kind === 'orders' })));
     const found = await collect(candidates, async (candidate): Promise<Match[]> => {
       const [other] = rowOf(candidate.record, candidate.choice, file);
       if (other === undefined || mayBeKeyOfAnotherRow({ ...candidate, other })) return [];
@@ -77,7 +75,7 @@ export async function checkKeyFields(
     });
     if (found.length === 0) continue;
     const sharedContent = await compare(found);
-    for (const choice of choices[kind]) {
+    for (const choice of choices) {
       const matches = found.filter((match) => match.choice === choice);
       const imported = await findImported(matches, sharedContent, (match) => matches.length < rows.length && restsOnCounters(match));
       if (imported !== undefined) throw refusal(imported, file);
@@ -122,30 +120,6 @@ function mayBeKeyOfAnotherRow({ parts, other, isReordered }: Omit<Match, 'offset
 
 function restsOnCounters({ parts, other, isReordered }: Match): boolean {
   return other.parts.every((part, at) => COUNTER.test(part) || (isReordered && part === parts[at]));
-}
-
-/** The members of the first record. */
-async function columnsOf(file: KeyedFile): Promise<string[]> {
-  for await (const items of file.records()) for (const item of items) if (item.kind === 'record') return Object.keys(Object(item.value));
-  return [];
-}
-
-/** Includes the first and the last row, where exports overlap. */
-async function sampleOf(file: KeyedFile, rowsMax: number): Promise<Row[]> {
-  let sample: ImportRecord[] = [];
-  let last: ImportRecord[] = [];
-  let [seen, step] = [0, 1];
-  for await (const items of file.records())
-    for (const item of items) {
-      if (item.kind === 'bad') continue;
-      last = [item];
-      if (seen++ % step !== 0 || sample.push(item) < rowsMax) continue;
-      sample = sample.filter((_, at) => at % 2 === 0);
-      step *= 2;
-    }
-  const rows = [...new Set([...sample, ...last])].flatMap((record) => rowOf(record, file.keyFields, file));
-  // The postings of a transaction share its key.
-  return [...new Map(rows.map((row) => [row.key, row])).values()];
 }
 
 /** Includes the first and the last row. */

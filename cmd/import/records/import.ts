@@ -15,6 +15,7 @@ import { keyParts, withoutPadding } from './import-key.ts';
 import { type ImportPlan, planFor } from './import-plan.ts';
 import { Importer, type ImportTotals } from './import-sending.ts';
 import { RowCounts, surveyImport } from './import-survey.ts';
+import { KeySample } from './key-sample.ts';
 import { MisreadRecords } from './misread-records.ts';
 
 /** The result of checking a file, before anything is sent. */
@@ -74,8 +75,9 @@ export async function sendRecords(
   { plan, fileFormat, counts }: PreparedImport,
   { client, onTotals }: { readonly client: ImportClient; readonly onTotals: OnTotals<ImportTotals> },
 ): Promise<void> {
-  const file = { ...plan, name: source.name, keyPrefix: '', counts, records: () => importRecords(source.read(), fileFormat) };
-  await checkKeyFields({ ...file, wayOut: '' }, client, async () => (match) => sharedFields(match, plan, client));
+  const file = { ...plan, name: source.name, keyPrefix: '', counts };
+  const sample = () => KeySample.of(importRecords(source.read(), fileFormat), plan.keyFields);
+  await checkKeyFields({ ...file, sample, wayOut: '' }, client, async () => (match) => sharedFields(match, plan, client));
   const started = performance.now();
   const totals: ImportTotals = { submitted: 0, committed: 0, duplicates: 0, notDurable: 0, bad: 0, summaries: 0 };
   const progress = await client.startProgress({ label: 'import', total: source.bytes, unit: 'bytes' });

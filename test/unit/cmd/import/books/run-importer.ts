@@ -12,6 +12,7 @@ import { prepareRowFile, type RowSettings } from '../../../../../cmd/import/book
 import { noTotals } from '../../../../../cmd/import/books/transfer-sending.ts';
 import type { ImportClient } from '../../../../../cmd/import/records/import-client.ts';
 
+const CHUNK_BYTES = 65_536;
 const ignore = (): void => {};
 
 /** Tests write settings as the flags that the messages name. */
@@ -25,16 +26,18 @@ function settingsOf(flags: string): RowSettings {
   return parseRowSettings({ ...args, kind } as RowArguments, parseTimeZone(args.timeZone, {}));
 }
 
-/** Returns the totals, the result of the check, and the notes, one in each line. */
+/** Returns the totals, the result of the check, the notes, one in each line, and the passes of the check. */
 export async function runImporter(ledger: Ledgerline, flags: string, content: string | Uint8Array) {
   const settings = settingsOf(flags);
   const bytes = Buffer.from(content);
+  let passes = 0;
   const source = {
     name: 'export',
     bytes: bytes.length,
     position: 0,
     async *read() {
-      if (bytes.length > 0) yield bytes;
+      passes++;
+      for (let at = 0; at < bytes.length; at += CHUNK_BYTES) yield bytes.subarray(at, at + CHUNK_BYTES);
     },
   };
   const notes: string[] = [];
@@ -46,7 +49,9 @@ export async function runImporter(ledger: Ledgerline, flags: string, content: st
     startProgress: async () => ({ update: ignore, stop: ignore, [Symbol.dispose]: ignore }),
   };
   const fileFor = await prepareRowFile(source, settings, client);
+  passes = 0;
   const { check, send } = await (settings.kind === 'accounts' ? checkAccounts : checkTransfers)(fileFor(client), settings, client);
+  const checkPasses = passes;
   const totals = settings.isDryRun ? noTotals() : await send(ignore);
-  return { ...totals, check, notes: notes.join('\n') };
+  return { ...totals, check, checkPasses, notes: notes.join('\n') };
 }

@@ -36,6 +36,14 @@ test('a file can be reread, up to its size when it was opened', async () => {
   assert.deepEqual([source.bytes, source.position], [5, 5]);
 });
 
+test('a pass continues after another has read the whole file', async () => {
+  const text = Array.from({ length: 30_000 }, (_, at) => `${at}\n`).join('');
+  await using source = await openImport(await written('long.csv', text), signal);
+  const parts: Buffer[] = [];
+  for await (const part of source.read()) if (parts.push(part) === 1) assert.equal(await textOf(source), text);
+  assert.equal(Buffer.concat(parts).toString(), text);
+});
+
 test('gzip data is decompressed whatever the file name, and truncated data is rejected', async () => {
   const text = 'id,n\n'.repeat(50_000);
   await using source = await openImport(await written('packed', gzipSync(text)), signal);
