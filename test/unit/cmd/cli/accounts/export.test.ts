@@ -15,6 +15,22 @@ async function history(accounts: Accounts) {
   return found;
 }
 
+test('a cell that starts like a word is still quoted and guarded where it needs it', () => {
+  const cells = ['a b', 'a ', 'a\u00a0', 'a,b', 'a,', 'a"', 'a;=1', 'a\t', 'a\n@b', 'a=b', ''].map(textCell);
+  assert.deepEqual(cells, ['a b', '"a "', '"a\u00a0"', '"a,b"', '"a,"', '"a"""', `"a;'=1"`, '"a\t"', `"a\n'@b"`, 'a=b', '']);
+});
+
+test('a search reports the reversals of each transaction of a long page', async (context) => {
+  const { accounts } = await openBank(context);
+  const keys = Array.from({ length: 100 }, (_, at) => `p${at}`);
+  await accounts.transferMany(keys.map((key) => ({ key, from: 'bank', to: 'shop', amount: 5n })));
+  const reversed = keys.filter((_, at) => at % 3 === 0);
+  for (const of of reversed) await accounts.reverse({ key: `back-${of}`, of });
+  const found = [];
+  for await (const { key, reversedBy } of accounts.transactions()) if (reversedBy !== undefined) found.push(key);
+  assert.deepEqual(found, reversed);
+});
+
 test('--since and --until select by value date, and --tag by tag', async (context) => {
   const { accounts, out, run } = await openBank(context);
   const dates = { feb: '2020-02-01T00:00Z', late: '2020-01-31T23:59:59.999Z', first: '2020-01-01T00:00Z', dec: '2019-12-31T23:00Z' };
