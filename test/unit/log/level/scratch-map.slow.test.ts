@@ -17,6 +17,12 @@ test('only a full buffer spills, and values, counters and binary keys survive it
   for (let at = 0; at < 20_000; at++) other.set(String(at), 'x');
   await other.spill();
   assert.equal(existsSync(path), true);
-  const found = [one.get('\xff\0'), one.get('\xfe\0'), one.increment('count'), one.get('count'), one.get('7'), other.get('7')];
-  assert.deepEqual(found, ['é', undefined, 2, '2', undefined, 'x']);
+  const found = () => [one.get('\xff\0'), one.get('\xfe\0'), one.increment('count'), one.get('7'), other.get('7')];
+  assert.deepEqual(found(), ['é', undefined, 2, undefined, 'x']);
+  // After two further spills, only the disk has the first pairs and the newer count.
+  for (const value of ['y', 'z']) {
+    for (let at = 0; at < 20_000; at++) other.set(String(at), value);
+    await other.spill();
+  }
+  assert.deepEqual(found(), ['é', undefined, 3, undefined, 'z']);
 });
