@@ -84,7 +84,7 @@ async function submit(service: PartitionService, submissions: readonly Submissio
 
 /** Throws WireError and EnvelopeError. */
 function submissionOf(item: ReplayItem, offset: number, limits: EnvelopeLimits): Submission {
-  const { keyBytes, type, ...envelope } = loggedEnvelope(item.transaction, limits);
+  const { keyBytes, type, envelope } = loggedEnvelope(item.transaction, limits);
   const hasEffects = !envelope.isVoid && item.outcome.length > 0;
   const outcome = hasEffects ? checkedOutcome(readOutcome(new WireReader(item.outcome))) : emptyOutcome();
   const sharedRefunds = item.sharedRefunds.length === 0 ? NO_POSITIONS : new Set(item.sharedRefunds);
@@ -101,7 +101,8 @@ function submissionOf(item: ReplayItem, offset: number, limits: EnvelopeLimits):
   // Cluster format 2 would drop these, so they make the replay wait for the finalization.
   const annotations = name || effectiveAt !== undefined || tags !== '' ? { effectiveAt, tags } : undefined;
   const accounts = { operations: operationsIn(item.operations), annotations, caller: name ? { name, via } : undefined, keyBytes };
-  return { ...envelope, content, replay, accounts };
+  // A spread that adds fields takes several times as long.
+  return Object.assign(envelope, { content, replay, accounts });
 }
 
 function bytesOf({ transaction, outcome, operations, earlier }: ReplayItem): number {

@@ -348,12 +348,12 @@ function envelopeLock({ mode, name }: WireLock): Lock {
 export function loggedEnvelope(
   bytes: Uint8Array,
   { locksMax }: EnvelopeLimits,
-): Envelope & { readonly keyBytes: Uint8Array; readonly type: string } {
+): { readonly envelope: Envelope; readonly keyBytes: Uint8Array; readonly type: string } {
   const fields = scanTransaction(bytes, locksMax);
   checkCovered(fields, bytes);
   const keyBytes = bytes.subarray(fields.keyFrom, fields.keyTo);
   const envelope = fields.type === VOID_TYPE ? voidEnvelope({ kind: fields.keyKind, bytes: keyBytes }) : envelopeOf(fields, bytes, bytes);
-  return Object.assign(envelope, { keyBytes, type: fields.type });
+  return { envelope, keyBytes, type: fields.type };
 }
 
 /** The tombstone for `key`, which a node proposes for Resolve. Throws EnvelopeError on a malformed generated key. */
