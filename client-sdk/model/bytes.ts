@@ -348,6 +348,7 @@ export function byteString(bytes: Uint8Array, from = 0, to = bytes.length): Byte
 
 /** Decodes valid UTF-8. */
 export function textOf(text: ByteString): string {
+  if (!/[\x80-\xff]/.test(text)) return text;
   return decodeURIComponent(text.replace(/[%\x80-\xff]/g, (byte) => `%${byte.charCodeAt(0).toString(16)}`));
 }
 

@@ -116,7 +116,11 @@ export function accountOperationsBytes(operations: readonly WireAccountOperation
 /** Writes the operations at `start`, and returns the position after them. It does not validate them. */
 export function writeAccountOperations(target: Buffer, start: number, operations: readonly WireAccountOperation[]): number {
   let at = start;
-  for (const operation of operations) at = writeOperation(target, at, operation);
+  for (const operation of operations)
+    at =
+      operation.kind === 'leg' && hasOnlyPackedFields(operation) && !operation.upTo
+        ? writeLeg(target, at, operation)
+        : writeOperation(target, at, operation);
   return at;
 }
 
@@ -136,6 +140,14 @@ function amountText(amount: bigint): string {
 /** A faster `fieldsBytes`. The size limit applies to this encoding, so even a leg that is sent packed is measured. */
 function legBytes({ from, to, amount, upTo }: WireLeg): number {
   return textBytes(from) + textBytes(to) + textBytes(amountText(amount)) + (upTo ? 2 : 0);
+}
+
+/** A faster `writeOperation`, for a leg with only its accounts and its amount. */
+function writeLeg(target: Buffer, start: number, leg: WireLeg): number {
+  let at = writeHead(target, start, tag(OPERATIONS.leg.number, WIRE_BYTES), legBytes(leg));
+  at = writeText(target, at, tag(1, WIRE_BYTES), leg.from);
+  at = writeText(target, at, tag(2, WIRE_BYTES), leg.to);
+  return writeText(target, at, tag(3, WIRE_BYTES), amountText(leg.amount));
 }
 
 function textBytes(text: ByteString): number {

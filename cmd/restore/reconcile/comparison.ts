@@ -46,7 +46,7 @@ export class Comparison {
     this.#forecast = mayDecline && !isWriting ? new Forecast(partition) : undefined;
   }
 
-  /** Yields the findings in log order, an entry at a time. Call it once. `label` names the pass in its progress. */
+  /** Yields the findings in log order, a few at a time. Call it once. `label` names the pass in its progress. */
   async *findings(client: ReconcileContext, label: string): AsyncGenerator<readonly Finding[], void, undefined> {
     const { note, signal } = client;
     const { old, fork, scratch } = this.#partition;

@@ -57,7 +57,7 @@ export class Dependents {
 
   /** Call it for every other transaction. A grant does not depend on the one that it replaces. */
   addKept(transaction: LoggedTransaction): void {
-    for (const name of grantsOf(transaction)) this.#causes.delete(name);
+    if (this.#causes.size > 0) for (const name of grantsOf(transaction)) this.#causes.delete(name);
   }
 }
 

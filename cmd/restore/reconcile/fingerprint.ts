@@ -3,7 +3,7 @@
 import { hash } from 'node:crypto';
 import type { Movement } from '#model/outcome.js';
 import { TransferRow } from '#model/transfer-row.js';
-import { latin1, TRANSFER_TYPE } from '#protocol';
+import { asBuffer, TRANSFER_TYPE } from '#protocol';
 import { defined } from '../../../consensus/vocabulary/assert.ts';
 import type { LoggedTransaction } from '../source/logged-changes.ts';
 import { digestWith } from './requests.ts';
@@ -42,7 +42,10 @@ export function hasContent(transaction: LoggedTransaction, other: string): boole
 
 /** The content hash of a plain transfer with these legs. */
 export function plainDigestOf(transaction: LoggedTransaction): Uint8Array {
-  const legs = transaction.outcome.legs.map((leg) => ({ kind: 'leg', ...withIds(leg, transaction) }) as const);
+  const legs = transaction.outcome.legs.map((leg) => {
+    const { from, to, amount } = withIds(leg, transaction);
+    return { kind: 'leg', from, to, amount } as const;
+  });
   return digestWith(PLAIN_REQUEST, legs);
 }
 
@@ -77,5 +80,5 @@ function withIds(
 }
 
 function base64(digest: Uint8Array): string {
-  return btoa(latin1(digest));
+  return asBuffer(digest).toString('base64');
 }

@@ -5,7 +5,7 @@ import type { ChunkWalk } from '../../../log/archive/restore/chunk-walk.ts';
 import type { ChosenHistory } from '../../../log/backup/chosen-history.ts';
 import type { SalvagedHistory } from '../../../log/backup/salvaged-source.ts';
 import { CommandError } from '../../shared/exit.ts';
-import { type LoggedTransaction, transactionsIn } from '../source/logged-changes.ts';
+import { type LoggedTransaction, transactionSlicesIn, transactionsIn } from '../source/logged-changes.ts';
 
 interface Copy {
   readonly lastOffset: number;
@@ -81,15 +81,16 @@ export class OldLog {
     }
   }
 
-  /** Yields every transaction from this offset on, an entry at a time. Throws `HISTORY_GAP`. */
+  /** Yields every transaction from this offset on, a few at a time. Throws `HISTORY_GAP`. */
   async *transactions(from: number): AsyncGenerator<readonly LoggedTransaction[], void, undefined> {
     for (let next = from; next <= this.lastOffset; ) {
       const { entries = [], lastOffset = next } = (await this.#seek(next)) ?? {};
       for await (const entry of entries) {
         if (entry.firstOffset > next) break;
-        const transactions = transactionsIn(entry, next);
-        next += transactions.length;
-        yield transactions;
+        for (const transactions of transactionSlicesIn(entry, next)) {
+          next += transactions.length;
+          yield transactions;
+        }
         if (next > lastOffset) break;
       }
       if (next <= lastOffset) throw gapError(this.partition, next);

@@ -123,7 +123,8 @@ class Derivation {
 
   #addLeg(): void {
     const leg = this.#takeLeg();
-    this.operations.push({ kind: 'leg', ...this.#movementOf(leg), force: leg.isForced });
+    const { from, to, amount } = this.#movementOf(leg);
+    this.operations.push({ kind: 'leg', from, to, amount, force: leg.isForced });
   }
 
   /** Otherwise, it adds an adjustment or a release. */

@@ -6,6 +6,7 @@ import { replayBatch } from '@ledgerline/client/internal';
 import { LINKS, type TransactionKey } from '#model/outcome.js';
 import { creationOffsetOf, GENERATED_KEY_BYTES } from '#protocol';
 import { CommandError } from '../../shared/exit.ts';
+import { InFlight } from '../../shared/in-flight.ts';
 import type { LoggedTransaction } from '../source/logged-changes.ts';
 import { Comparison } from './comparison.ts';
 import type { ReconcileContext } from './context.ts';
@@ -53,8 +54,8 @@ class Pass {
   #batchCost = 0;
   /** The offset of the last item, once all have committed. */
   #lastOffset: number;
-  /** One batch is in flight while the next is built. It resolves with its failure, if any. */
-  #sending: Promise<unknown> = Promise.resolve();
+  /** One batch is in flight while the next is built. */
+  readonly #sending = new InFlight();
 
   constructor(partition: Partition, sender: ReplaySender, client: ReconcileContext) {
     this.#partition = partition;
@@ -68,10 +69,10 @@ class Pass {
     try {
       await this.#addAll(plan);
       await this.#flush();
-      await this.#settle();
+      await this.#sending.settle();
       return false;
     } catch (error) {
-      await this.#sending;
+      await this.#sending.settle().catch(() => {});
       if (error instanceof LogMoved) return true;
       throw error;
     }
@@ -93,6 +94,8 @@ class Pass {
         const item = verdict.action === 'void' ? voidItem(key) : replayItem(transaction, verdict.changes, originals);
         if (this.#add({ item, transaction, isVoid: verdict.action === 'void' })) await this.#flush();
       }
+      // The comparison rarely waits, and the batch in flight needs several turns of the event loop to leave.
+      await new Promise(setImmediate);
     }
   }
 
@@ -105,17 +108,10 @@ class Pass {
   }
 
   async #flush(): Promise<void> {
-    await this.#settle();
+    await this.#sending.settle();
     const batch = this.#batch;
     [this.#batch, this.#batchCost] = [[], 0];
-    this.#sending = this.#sender.send(batch, this.#lastOffset - batch.length + 1).catch((error: unknown) => error);
-    // The comparison rarely waits, and the request must leave before it continues.
-    await new Promise(setImmediate);
-  }
-
-  async #settle(): Promise<void> {
-    const failure = await this.#sending;
-    if (failure !== undefined) throw failure;
+    this.#sending.start(this.#sender.send(batch, this.#lastOffset - batch.length + 1));
   }
 
   async #keysAt(offsets: readonly number[], transaction: LoggedTransaction): Promise<Map<number, TransactionKey>> {
@@ -126,7 +122,7 @@ class Pass {
       if (key !== undefined) keys.set(offset, key);
       else {
         await this.#flush();
-        await this.#settle();
+        await this.#sending.settle();
         throw stoppedError(this.#partition.old.partition, transaction, { code: 'COMPACTED', cause: missingText(offset) });
       }
     }

@@ -6,7 +6,14 @@ import { latin1 } from '#protocol';
 import { defined } from '../../../consensus/vocabulary/assert.ts';
 import type { ScratchMap } from '../../../log/level/scratch-map.ts';
 import { CommandError } from '../../shared/exit.ts';
-import { isOrdered, isUnpaid, type LoggedTransaction, subjectOf, type TransactionKind, transactionsIn } from '../source/logged-changes.ts';
+import {
+  isOrdered,
+  isUnpaid,
+  type LoggedTransaction,
+  subjectOf,
+  type TransactionKind,
+  transactionSlicesIn,
+} from '../source/logged-changes.ts';
 import type { ReconcileContext } from './context.ts';
 import { amountsOf, contentOf } from './fingerprint.ts';
 import { hasSubstituteKey, isResume, substituteKeyOf } from './keys.ts';
@@ -78,18 +85,18 @@ export class RestoredLog {
     }
   }
 
-  /** Yields the committed transactions from `first` on, an entry at a time, up to the entry that has `last`. */
+  /** Yields the committed transactions from `first` on, a few at a time, up to the entry that has `last`. */
   async *read(first: number, last: number): AsyncGenerator<readonly LoggedTransaction[], void, undefined> {
     const { ledger, signal, timeoutMs } = this.#client;
     const { partition } = this.#source.old;
     const indexOf = async (offset: number) => defined(await ledger.get(offset, { partition, signal }), 'a committed transaction').index;
     const [from, to] = await Promise.all([indexOf(first), indexOf(last)]);
     for await (const entries of ledger.entries({ partition, from, to, signal, deadlineMs: timeoutMs }))
-      for (const entry of entries) yield transactionsIn(entry, first);
+      for (const entry of entries) yield* transactionSlicesIn(entry, first);
   }
 
   underKeyOf({ fields: { key } }: LoggedTransaction): Restored | undefined {
-    return this.#get(`${key.kind} ${latin1(key.bytes)}`);
+    return this.#lastOffset === this.#source.fork ? undefined : this.#get(`${key.kind} ${latin1(key.bytes)}`);
   }
 
   /** Whether a write since the last restore has the key with this `keyText`. */

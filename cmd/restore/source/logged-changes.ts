@@ -31,22 +31,28 @@ export interface LoggedTransaction {
 /** The id in an update whose account the transaction does not identify. No account has it. */
 export const UNKNOWN_ID = '';
 const OPEN_TYPE = 'ledgerline.account.open';
+/** Few enough that their objects are collected young. An entry can have thousands of transactions. */
+const SLICE_TRANSACTIONS = 128;
 
 /** The transactions of an entry, at the offsets `from` to `to`. */
-export function transactionsIn(
+export function transactionsIn(entry: Entry, from: number, to = Number.POSITIVE_INFINITY): LoggedTransaction[] {
+  return [...transactionSlicesIn(entry, from, to)].flat();
+}
+
+/** Like `transactionsIn`, but decodes a few at a time. No slice is empty. */
+export function* transactionSlicesIn(
   { type, payload, count, firstOffset, timestamp }: Entry,
   from: number,
   to = Number.POSITIVE_INFINITY,
-): LoggedTransaction[] {
-  if (type !== 'batch' || firstOffset + count <= from) return [];
-  const skipped = Math.max(0, from - firstOffset);
-  return batchRows(payload, count)
-    .slice(skipped, Math.max(0, to + 1 - firstOffset))
-    .map((row, at) => {
+): Generator<LoggedTransaction[], void, undefined> {
+  if (type !== 'batch' || firstOffset + count <= from) return;
+  const rows = batchRows(payload, count).slice(0, Math.max(0, to + 1 - firstOffset));
+  for (let start = Math.max(0, from - firstOffset); start < rows.length; start += SLICE_TRANSACTIONS)
+    yield rows.slice(start, start + SLICE_TRANSACTIONS).map((row, at) => {
       const fields = parseTransaction(row.transaction);
       const outcome = row.decodeOutcome();
       const changes = row instanceof TransferRow ? [] : changesOf(mutationsOf(row.effects), outcome);
-      return { offset: firstOffset + skipped + at, timestamp, kind: kindOf(row, fields, outcome, changes), row, fields, outcome, changes };
+      return { offset: firstOffset + start + at, timestamp, kind: kindOf(row, fields, outcome, changes), row, fields, outcome, changes };
     });
 }
 
@@ -66,8 +72,8 @@ export function isUnpaid({ kind }: Pick<LoggedTransaction, 'kind'>): boolean {
 function changesOf(mutations: readonly Mutation[], outcome: Outcome): Change[] {
   const changes: Change[] = [];
   let ids: ReadonlyMap<number, ByteString> | undefined;
+  let counted: ReadonlySet<number> | undefined;
   let position = 0;
-  const counted = new Set(mutations.flatMap((mutation) => (mutation.kind === 'counts' ? mutation.account : [])));
   for (const mutation of mutations) {
     if (mutation.kind === 'grant') changes.push({ ...mutation.grant, kind: 'grant' });
     if (mutation.kind === 'revoke') changes.push(mutation);
@@ -87,6 +93,7 @@ function changesOf(mutations: readonly Mutation[], outcome: Outcome): Change[] {
         ...(budgetGroups && { budgetGroups }),
       });
     else {
+      counted ??= new Set(mutations.flatMap((one) => (one.kind === 'counts' ? one.account : [])));
       // Any other update has not named them, and its replay must not need cluster format 6.
       const budgets = (hasBudgets(mutation.settings) || counted.has(mutation.account)) && {
         budget: budget ?? null,
