@@ -7,6 +7,7 @@ import { descriptionOf, type EntryOptions, EXPORT_FORMATS } from '../../../rpc/f
 import { escapedText } from '../../../rpc/formats/printable.ts';
 import { type TimeZone, UTC } from '../../../rpc/formats/time-zone.ts';
 import { type CommandError, type ExitCode, usageError } from '../../shared/exit.ts';
+import { disablePretenuring } from '../../shared/gc-tuning.ts';
 import { FUTURE_DATE_MS_MAX, parseDate } from '../../shared/written-dates.ts';
 import type { CommandContext } from '../common/context.ts';
 import type { ArgumentsOf } from '../common/declaration.ts';
@@ -40,6 +41,7 @@ export async function runExport(args: ArgumentsOf<typeof EXPORT>, context: Comma
     if (isStdoutTerminal) streams.out(escapedText(text.replaceAll('\r\n', '\n')));
     else await (writeBytes === undefined ? streams.out(text) : writeBytes(Buffer.from(text)));
   };
+  disablePretenuring();
   return withReport({ ...args, output: 'table' }, context, async ({ ledger, accounts, render, progress, signal }) => {
     if (isJournal && args.signs === undefined) throw await missingSignsError(accounts, signal);
     if (selects !== undefined) await checkSelection(accounts.list({ prefix: args.prefix, signal }), selects);

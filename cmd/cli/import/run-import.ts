@@ -1,5 +1,6 @@
 // `ledgerline import`: checks that the flags fit the kind of file, and loads only the importer of that kind.
 import { type ExitCode, usageError } from '../../shared/exit.ts';
+import { disablePretenuring } from '../../shared/gc-tuning.ts';
 import type { ImportFlags } from '../client/client-commands.ts';
 import type { Context } from '../common/context.ts';
 
@@ -17,6 +18,7 @@ export async function runImportOfKind(args: ImportFlags, context: Context): Prom
   const [kind, other] = IMPORT_KINDS.filter((name) => args[name]);
   if (other !== undefined) throw usageError(`--${kind} and --${other} are mutually exclusive`, 'import each file separately');
   checkImportFlags(args, kind ?? 'records');
+  disablePretenuring();
   if (kind !== undefined) return (await import('./run-books.ts')).runBookImport({ ...args, kind }, context);
   return (await import('./run-records.ts')).runImport({ ...args, type: args.type ?? 'import' }, context);
 }

@@ -3,6 +3,7 @@ import { Ledgerline } from '@ledgerline/client';
 import type { ReconcileContext } from '../../restore/reconcile/context.ts';
 import { reconcile } from '../../restore/reconcile/reconcile.ts';
 import type { ExitCode } from '../../shared/exit.ts';
+import { disablePretenuring } from '../../shared/gc-tuning.ts';
 import { shellLine } from '../../shared/shell.ts';
 import { archiveOptionsOf } from '../backup/backup-commands.ts';
 import { type Context, withClient, workContextOf } from '../common/context.ts';
@@ -11,6 +12,7 @@ import { Listing } from './listing.ts';
 import type { ReconcileArguments } from './reconcile-commands.ts';
 
 export function runReconcile(args: ReconcileArguments, context: Context): Promise<ExitCode> {
+  disablePretenuring();
   return withClient(context, args, async (client) => {
     const { ledger, writes, ask, signal, render } = client;
     const { url, tls, timeoutMs } = client.settings;
