@@ -110,7 +110,9 @@ class Occurrences {
   /** Checks every occurrence, as other protobuf parsers do. */
   #readText(reader: WireReader, field: Field): void {
     this.#readRange(reader, field);
-    checkUtf8(field, this.view(field));
+    let bits = 0;
+    for (let at = this.#values[field.number] ?? 0; at < reader.at; at++) bits |= this.#bytes[at] as number;
+    if (bits >= 0x80) checkUtf8(field, this.view(field));
   }
 
   #readRange(reader: WireReader, { number }: Field): void {

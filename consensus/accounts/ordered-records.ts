@@ -39,7 +39,7 @@ export interface ChainHead {
 const writer = new ByteWriter();
 
 export function orderedId(prefix: ByteString, offset: number): ByteString {
-  return prefix + bigEndian(offset, ID_BYTES - PREFIX_BYTES);
+  return prefix + bigEndian48(offset);
 }
 
 export function offsetInId(id: ByteString): number {
@@ -108,7 +108,7 @@ export class TagIndexer {
 
 /** The prefix of the date records of an account at one value date. */
 export function datePrefix(account: number, effectiveAt: number): ByteString {
-  return bigEndian(account, 4) + bigEndian(Math.min(effectiveAt, LATEST) + DATE_BIAS, 6);
+  return bigEndian48(account).slice(2) + bigEndian48(Math.min(effectiveAt, LATEST) + DATE_BIAS);
 }
 
 /** A date record holds the net amount of its transaction on the account. */
@@ -149,10 +149,10 @@ export function chainHeadOf({ content }: OrderedRecord): ChainHead {
   return { lastOffset: reader.u64(), transactions: reader.u64() };
 }
 
-function bigEndian(value: number, bytes: number): ByteString {
-  let text = '';
-  for (let rest = value; text.length < bytes; rest = Math.floor(rest / 256)) text = String.fromCharCode(rest % 256) + text;
-  return text;
+/** Six bytes. The bitwise operators take the low 32 bits of a larger number. */
+function bigEndian48(value: number): ByteString {
+  const high = Math.floor(value / 2 ** 32);
+  return String.fromCharCode((high >>> 8) & 0xff, high & 0xff, value >>> 24, (value >>> 16) & 0xff, (value >>> 8) & 0xff, value & 0xff);
 }
 
 function numberIn(text: ByteString): number {

@@ -84,7 +84,7 @@ async function submit(service: PartitionService, submissions: readonly Submissio
 
 /** Throws WireError and EnvelopeError. */
 function submissionOf(item: ReplayItem, offset: number, limits: EnvelopeLimits): Submission {
-  const { keyBytes, type, envelope } = loggedEnvelope(item.transaction, limits);
+  const { keyBytes, type, envelope } = loggedEnvelope(item, limits);
   const hasEffects = !envelope.isVoid && item.outcome.length > 0;
   const outcome = hasEffects ? checkedOutcome(readOutcome(new WireReader(item.outcome))) : emptyOutcome();
   const sharedRefunds = item.sharedRefunds.length === 0 ? NO_POSITIONS : new Set(item.sharedRefunds);
@@ -95,14 +95,13 @@ function submissionOf(item: ReplayItem, offset: number, limits: EnvelopeLimits):
   if (!hasEffects && item.operations.length > 0) throw new WireError('account operations need their outcome');
   if (type.startsWith(RESERVED_TYPE_PREFIX) && !(hasEffects && type.startsWith(ACCOUNT_TYPE_PREFIX)))
     throw new WireError('a reserved type must be that of account operations, and needs their outcome');
-  const content = envelope.key.kind === 'named' ? item.content : envelope.content;
-  if (!hasEffects) return { ...envelope, content, replay };
+  if (!hasEffects) return { ...envelope, replay };
   const { caller: name, via = '', effectiveAt, tags } = outcome;
   // Cluster format 2 would drop these, so they make the replay wait for the finalization.
   const annotations = name || effectiveAt !== undefined || tags !== '' ? { effectiveAt, tags } : undefined;
   const accounts = { operations: operationsIn(item.operations), annotations, caller: name ? { name, via } : undefined, keyBytes };
   // A spread that adds fields takes several times as long.
-  return Object.assign(envelope, { content, replay, accounts });
+  return Object.assign(envelope, { replay, accounts });
 }
 
 function bytesOf({ transaction, outcome, operations, earlier }: ReplayItem): number {

@@ -322,11 +322,12 @@ function printableKey(key: Uint8Array): string {
   return isUtf8(key) ? JSON.stringify(Buffer.from(key).toString('utf8')) : `0x${Buffer.from(key).toString('hex')}`;
 }
 
-function envelopeOf(fields: ScannedTransaction, bytes: Uint8Array, logged: Uint8Array, hashed?: HashedOperations): Envelope {
+/** `hashed` is what the content hash covers besides the logged fields, or the hash itself. */
+function envelopeOf(fields: ScannedTransaction, bytes: Uint8Array, logged: Uint8Array, hashed?: HashedOperations | Uint8Array): Envelope {
   const { type, keyKind, seen, locks, deltas } = fields;
   const envelope = {
     key: scannedKey(fields, bytes),
-    content: keyKind === 'generated' ? NO_CONTENT : contentDigest(contentOf(fields, bytes), hashed),
+    content: keyKind === 'generated' ? NO_CONTENT : hashed instanceof Uint8Array ? hashed : contentDigest(contentOf(fields, bytes), hashed),
     seen,
     locks: locks.length === 0 ? NO_LOCKS : locks.map(envelopeLock),
     isVoid: type === VOID_TYPE,
@@ -346,13 +347,14 @@ function envelopeLock({ mode, name }: WireLock): Lock {
 
 /** A transaction as a node has logged it, which may have a reserved type. Throws WireError and EnvelopeError. */
 export function loggedEnvelope(
-  bytes: Uint8Array,
+  { transaction: bytes, content }: { readonly transaction: Uint8Array; readonly content: Uint8Array },
   { locksMax }: EnvelopeLimits,
 ): { readonly envelope: Envelope; readonly keyBytes: Uint8Array; readonly type: string } {
   const fields = scanTransaction(bytes, locksMax);
   checkCovered(fields, bytes);
   const keyBytes = bytes.subarray(fields.keyFrom, fields.keyTo);
-  const envelope = fields.type === VOID_TYPE ? voidEnvelope({ kind: fields.keyKind, bytes: keyBytes }) : envelopeOf(fields, bytes, bytes);
+  const envelope =
+    fields.type === VOID_TYPE ? voidEnvelope({ kind: fields.keyKind, bytes: keyBytes }) : envelopeOf(fields, bytes, bytes, content);
   return { envelope, keyBytes, type: fields.type };
 }
 

@@ -14,9 +14,9 @@ export const LOSE_SITE_BUGS = {
   },
   'replay-breaks-retries': {
     story: 'A node stores another hash than the logged one, so a retry gets `KEY_REUSED`.',
-    file: 'rpc/clients/replay-call.js',
-    find: '? item.content :',
-    replace: '? envelope.content :',
+    file: 'rpc/protocol/envelope.js',
+    find: 'envelopeOf(fields, bytes, bytes, content)',
+    replace: 'envelopeOf(fields, bytes, bytes)',
     chaos: { anomalies: ['conflicting-receipts'], flags: MAJORITY },
   },
   'replay-pays-stranded-attempt': {

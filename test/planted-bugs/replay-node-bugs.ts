@@ -82,9 +82,9 @@ export const REPLAY_NODE_BUGS = {
   },
   'replay-drops-content-hash': {
     story: 'The retry of a replayed payment fails with KEY_REUSED.',
-    file: 'rpc/clients/replay-call.js',
-    find: "envelope.key.kind === 'named' ? item.content",
-    replace: 'false ? item.content',
+    file: 'rpc/protocol/envelope.js',
+    find: 'envelopeOf(fields, bytes, bytes, content)',
+    replace: 'envelopeOf(fields, bytes, bytes, content.map(() => 0))',
     unit: `${CALL}: a retry has the content hash of its replay, and another request does not`,
   },
   'replay-redates-payments': {
