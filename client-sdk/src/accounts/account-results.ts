@@ -128,8 +128,13 @@ function usedAssets(assets: WireLoggedTransaction['assets'], { legs, holds }: Ac
   const used = new Set<string>();
   for (const { from, to } of legs) used.add(from).add(to);
   for (const { from, to } of holds) used.add(from).add(to);
-  const entries = assets.map(({ id, asset }) => [textOfBytes(id), textOfBytes(asset)] as const);
-  return Object.fromEntries(entries.filter(([id]) => used.has(id)));
+  // Without a prototype, any id can be assigned, and V8 creates no hidden class for each set of ids.
+  const byId: Record<string, string> = Object.create(null);
+  for (const account of assets) {
+    const id = textOfBytes(account.id);
+    if (used.has(id)) byId[id] = textOfBytes(account.asset);
+  }
+  return Object.setPrototypeOf(byId, Object.prototype);
 }
 
 /** A scoped caller gets only the first field, the type, of a transaction whose key is hidden. Throws WireError. */
