@@ -248,12 +248,11 @@ const line = unrolled(lineFields, {
   }),
 });
 export type WireStatementLine = ValueOf<typeof line>;
-const assets = repeated(
-  unrolled(message({ id: byteString, asset: byteString }), {
-    encode: ({ id, asset }) => ({ id: textOfBytes(id), asset: textOfBytes(asset) }),
-    decode: ({ id, asset }) => ({ id: byteString.decode(id, 'id'), asset: byteString.decode(asset, 'asset') }),
-  }),
-);
+const accountAsset = unrolled(message({ id: byteString, asset: byteString }), {
+  encode: (value) => ({ id: textOfBytes(value.id), asset: textOfBytes(value.asset) }),
+  decode: (wire) => ({ id: byteString.decode(wire.id, 'id'), asset: byteString.decode(wire.asset, 'asset') }),
+});
+const assets = repeated(accountAsset);
 const reversedBy = optional(transactionRef);
 const reversible = repeated(amount);
 const reversalOffsets = repeated(uint64);

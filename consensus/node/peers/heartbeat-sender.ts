@@ -7,13 +7,15 @@ import type { PartitionContext } from '../background/context.ts';
 /** The longest delay of a heartbeat, and thus of a read when a follower of the fastest quorum stops responding. */
 export const HEARTBEAT_COALESCE_MS = 10;
 
+type SenderContext = Pick<PartitionContext, 'partition' | 'timers' | 'scheduler' | 'transport'>;
+
 export class HeartbeatSender {
-  readonly #context: PartitionContext;
+  readonly #context: SenderContext;
   /** In monotonic milliseconds. */
   #sentAt = Number.NEGATIVE_INFINITY;
   #delayed: Heartbeat | undefined;
 
-  constructor(context: PartitionContext) {
+  constructor(context: SenderContext) {
     this.#context = context;
   }
 
