@@ -5,7 +5,7 @@ import type { FileTransfer } from './transfer-rows.ts';
 
 type Page = readonly (FileTransfer | BadLine)[];
 
-/** Receives the valid rows in order, a page at a time. It only reads from the cluster, and rejects to refuse the file. */
+/** Receives each page of valid rows, in order. It only reads from the cluster, and rejects to refuse the file. */
 export type PageCheck = (rows: readonly FileTransfer[]) => Promise<void>;
 
 export class DeferredCheck {

@@ -16,7 +16,7 @@ export interface ReversalRecords {
   readonly offsets: readonly number[];
 }
 
-/** The offsets for which `readReversals` may find something, from one read of the index. Rejects with `HistoryError`. */
+/** The offsets for which `readReversals` may find something, from one lookup. Rejects with `HistoryError`. */
 export async function reversedAmong(history: AccountHistory, originals: readonly number[]): Promise<Set<number>> {
   const records = await history.records([...originals.map(reversedId), ...originals.map((original) => stepId(original, 1))]);
   if (records === UNAVAILABLE) throw new HistoryError(records);
