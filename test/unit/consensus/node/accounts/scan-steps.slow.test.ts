@@ -209,6 +209,8 @@ test('a large group is summed in steps at one offset, while leaves split all aro
 
 test('after a restart the index is built in the background, slowly while the node catches up', async () => {
   const world = largeWorld();
+  // The build must take at least five steps.
+  for (let left = 16 * ACCOUNT_SCAN_STEP_ROWS; left > 0; left--) world.open(`wallet/${left}`, 'X');
   world.restart();
   const pauses: number[] = [];
   const wait = async (ms: number): Promise<void> => world.open(`new/${pauses.push(ms)}`, 'X');
