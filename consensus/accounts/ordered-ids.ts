@@ -34,6 +34,14 @@ interface Leaf {
   count: number;
 }
 
+/** A sort in progress, of the accounts whose numbers are below `count`. */
+interface Sort {
+  readonly count: number;
+  readonly steps: Generator<void, void>;
+  /** A read waits for it, so it is never discarded. Otherwise a steady flow of new accounts would starve the read. */
+  isAwaited: boolean;
+}
+
 /** The lowest string above `id`. */
 export function successorOf(id: ByteString): ByteString {
   return `${id}\0`;
@@ -47,8 +55,7 @@ export function prefixRange(prefix: ByteString): IdRange {
 export class OrderedIds {
   readonly #table: OrderedAccounts;
   #leaves = [leafOf('', new Uint32Array(0))];
-  /** A sort in progress, of the accounts whose numbers are below `count`. */
-  #building: { readonly count: number; readonly steps: Generator<void, void> } | undefined;
+  #building: Sort | undefined;
   /** The index contains the accounts whose numbers are below this count. */
   count = 0;
 
@@ -65,13 +72,18 @@ export class OrderedIds {
     if (account === this.count) this.#insertNext();
   }
 
-  /** Does a few milliseconds of work to add the accounts that the index lacks. */
-  buildStep(): void {
+  /** Does a few milliseconds of work to add the accounts that the index lacks. `isAwaited`: a read waits for them. */
+  buildStep({ isAwaited = false } = {}): void {
     const { count } = this.#table;
     // The replay of the log may add so many accounts that sorting all again is faster than inserting them.
-    if (INSERTION_COST * (count - (this.#building ?? this).count) > count) this.#building = { count, steps: this.#build(count) };
-    if (this.#building === undefined) for (let left = STEP_INSERTIONS; left > 0 && !this.isComplete; left--) this.#insertNext();
-    else if (this.#building.steps.next().done) this.#building = undefined;
+    if (this.#building?.isAwaited !== true && INSERTION_COST * (count - (this.#building ?? this).count) > count)
+      this.#building = { count, steps: this.#build(count), isAwaited };
+    if (this.#building === undefined) {
+      for (let left = STEP_INSERTIONS; left > 0 && !this.isComplete; left--) this.#insertNext();
+      return;
+    }
+    this.#building.isAwaited ||= isAwaited;
+    if (this.#building.steps.next().done) this.#building = undefined;
   }
 
   /**

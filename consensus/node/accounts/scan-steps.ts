@@ -131,7 +131,7 @@ export class ScanSteps {
   *#extendOrder(count: number): Steps {
     const { order } = this.#book.table;
     while (order.count < count) {
-      order.buildStep();
+      order.buildStep({ isAwaited: true });
       yield PROGRESS;
     }
   }

@@ -228,3 +228,20 @@ test('after a restart the index is built in the background, slowly while the nod
     ],
   );
 });
+
+test('after a restart a listing ends, even if accounts are opened faster than they are sorted', () => {
+  const world = largeWorld();
+  world.restart();
+  const { table } = world.book;
+  let steps = 0;
+  const betweenSteps = (): void => {
+    assert.ok(++steps <= 30, 'the listing is still waiting for the index');
+    for (let left = table.count / 16; left > 0; left--) world.open(`new/${table.count}`, 'X');
+    // The step of the background build.
+    table.order.buildStep();
+  };
+  const { parts, rows } = world.scan({ kind: 'list', ...PAGE }, { betweenSteps });
+  const listed = parts.flatMap(({ accounts }) => accounts.map((one) => one?.id));
+  const ids = rows.map(({ id }) => id).sort();
+  assert.deepEqual(listed, ids.slice(0, PAGE.limit));
+});
