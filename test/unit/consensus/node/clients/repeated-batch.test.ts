@@ -51,6 +51,26 @@ test('the log gives the same results as the index for transfers, declines, chang
   assert.deepEqual([inOrder.reads, reversed.reads], [LOOKUP_ROUND_KEYS_MAX + resent.length - 150, resent.length]);
 });
 
+test('the log gives the same results as the index for plain records and voids, and proves no generated key', async (t) => {
+  const record = (at: number): Submission => {
+    const id = new Uint8Array(16).fill(at + 1);
+    return { key: { kind: 'named', id }, content: id, seen: undefined, locks: [], isVoid: false, hasDeltas: false, bytes: id };
+  };
+  const resent = Array.from({ length: 200 }, (_, at) => record(at));
+  const generated = { ...record(150), key: { kind: 'generated', id: record(150).key.id, creationOffset: 0 } } as const;
+  const original = resent.with(100, { ...record(100), isVoid: true }).with(150, generated);
+  const inOrder = await (await withHistory(t, [original]))(resent);
+  const reversed = await (await withHistory(t, [original]))(resent.toReversed());
+  const outcomesOf = ({ results }: typeof inOrder) =>
+    results.map((result) => `${result.kind === 'refused' ? result.code : result.duplicate} ${result.offset}`);
+  assert.deepEqual(outcomesOf(inOrder), outcomesOf(reversed).reverse());
+  assert.deepEqual(
+    [99, 100, 150, 151].map((at) => outcomesOf(inOrder)[at]),
+    ['true 101', 'VOID 102', 'false 1402', 'true 153'],
+  );
+  assert.equal(inOrder.reads, LOOKUP_ROUND_KEYS_MAX + resent.length - 150);
+});
+
 for (const [rest, reads] of [
   [REPEATED_SUBMISSIONS_MIN - 1, LOOKUP_ROUND_KEYS_MAX + REPEATED_SUBMISSIONS_MIN - 1],
   [REPEATED_SUBMISSIONS_MIN, LOOKUP_ROUND_KEYS_MAX],
