@@ -141,9 +141,9 @@ class View {
     return this.plain(mutations.filter(({ kind }) => kind !== 'counts').map(comparable));
   }
 
-  /** The last counts of every budget, by the number of its owner. */
-  counts(): unknown {
-    const logged = this.site.log().flatMap(({ row }) =>
+  /** The last counts of every budget, by the number of its owner. `compacted` is what its log no longer has. */
+  counts(compacted: readonly LoggedTransaction[] = []): unknown {
+    const logged = [...compacted, ...this.site.log()].flatMap(({ row }) =>
       postedOf(row)
         .mutations()
         .filter((one) => one.kind === 'counts'),
@@ -316,7 +316,7 @@ async function checkHardship(seed: number, hardship: (typeof HARDSHIPS)[number])
     const queries = [{ kind: 'get', ids: history.writes.accounts }] as const;
     const accountsOf = async (view: View) => (await view.read(queries)).map((answer) => ({ ...Object(answer), offset: undefined }));
     assert.deepEqual(await accountsOf(now), await accountsOf(old));
-    assert.deepEqual(now.counts(), old.counts());
+    assert.deepEqual(now.counts(isCompacted ? log.slice(0, fork) : []), old.counts());
     const copies = site.log(fork + shift);
     for (const [at, original] of log.slice(fork).entries()) {
       const copy = copies[at] ?? assert.fail();
