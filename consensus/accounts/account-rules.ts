@@ -108,7 +108,7 @@ function update(operation: OperationOf<'update'>, context: RuleContext): Failure
   const budgets = updatedBudgets(operation, account, context);
   if (typeof budgets === 'string' || 'reason' in budgets) return budgets;
   draft.update(account, settingsOf({ ...settings, min, max, status, metadata, budgets }));
-  if (namesBudgets(operation)) draft.markCounted(account.id);
+  if (namesBudgets(operation) || budgets.budget !== null) draft.markCounted(account.id);
   return undefined;
 }
 

@@ -122,11 +122,13 @@ export function openedBudgets(operation: OperationOf<'open'>, context: RuleConte
   return { ...budgets, budgetAtOpening: budgetText(budgets.budget), groupsAtOpening: budgets.groups.map(({ account }) => account) };
 }
 
+/** Every update advances the counts, because its replay cannot tell whether it named the budget, and states it again. */
 export function updatedBudgets(operation: OperationOf<'update'>, { settings }: DraftAccount, context: RuleContext): Budgets | Failure {
   const { draft } = context;
   // A new count or group has not counted the earlier holds of this transaction, which have the same offset.
   const offset = draft.hasPlacedHold ? draft.offset + 1 : draft.offset;
-  return changedBudgets(operation, { asset: settings.asset, budgets: settings.budgets, offset }, context);
+  const { budget = settings.budgets.budget ?? undefined } = operation;
+  return changedBudgets({ ...operation, budget }, { asset: settings.asset, budgets: settings.budgets, offset }, context);
 }
 
 interface Before {

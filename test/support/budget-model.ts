@@ -145,7 +145,8 @@ export class BudgetDraft {
   }
 
   update(id: string, settings: BudgetSettings): void {
-    this.#change(id, settings, this.#hasHold ? this.#transaction.offset : undefined);
+    const { budget = this.#of(id).budget } = settings;
+    this.#change(id, { ...settings, budget }, this.#hasHold ? this.#transaction.offset : undefined);
   }
 
   /** Whether a repeated `open` may name these settings. */

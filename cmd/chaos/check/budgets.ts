@@ -40,7 +40,8 @@ export class Budgets {
     else if (request !== undefined) this.#checkDecline(transaction, request);
   }
 
-  #change({ id, budget, budgetGroups = [] }: Settings, { created = [], legs = [], holds = [], changed = [] }: Transaction): void {
+  #change({ id, budget, budgetGroups = [] }: Settings, transaction: Transaction): void {
+    const { created = [], legs = [], holds = [], changed = [], timestamp } = transaction;
     const before = this.#accounts.settings(id);
     const isAlone = legs.length + holds.length === 0 && changed.filter((one) => one.id === id).length === 1;
     if (created.includes(id) && isAlone) {
@@ -52,6 +53,7 @@ export class Budgets {
       return;
     }
     if (JSON.stringify(budget) !== JSON.stringify(before?.budget)) this.#followed.delete(id);
+    this.#advance(id, timestamp);
     const earlier = before?.budgetGroups ?? [];
     if (JSON.stringify(budgetGroups) !== JSON.stringify(earlier))
       for (const group of [...earlier, ...budgetGroups]) this.#followed.delete(group);
@@ -110,18 +112,21 @@ export class Budgets {
   }
 
   #countsOf(payer: string, timestamp: number): Count[] {
-    return this.#ownersOf(payer).flatMap((owner) => {
-      const budget = this.#followed.get(owner);
-      if (budget === undefined) return [];
-      const [month = 0, day = 0, year = 0] = budget.dates.format(timestamp).split('/').map(Number);
-      const sinceMonday = (new Date(Date.UTC(year, month - 1, day)).getUTCDay() + 6) % 7;
-      const days = { day, week: day - sinceMonday, month: 1 };
-      budget.counts = budget.counts.map((count) => {
-        const start = Date.UTC(year, month - 1, days[count.period]);
-        return start > count.start ? { ...count, start, used: 0n } : count;
-      });
-      return budget.counts;
+    return this.#ownersOf(payer).flatMap((owner) => this.#advance(owner, timestamp));
+  }
+
+  /** Returns the owner's counts, after it has replaced those whose period has passed. */
+  #advance(owner: string, timestamp: number): readonly Count[] {
+    const budget = this.#followed.get(owner);
+    if (budget === undefined) return [];
+    const [month = 0, day = 0, year = 0] = budget.dates.format(timestamp).split('/').map(Number);
+    const sinceMonday = (new Date(Date.UTC(year, month - 1, day)).getUTCDay() + 6) % 7;
+    const days = { day, week: day - sinceMonday, month: 1 };
+    budget.counts = budget.counts.map((count) => {
+      const start = Date.UTC(year, month - 1, days[count.period]);
+      return start > count.start ? { ...count, start, used: 0n } : count;
     });
+    return budget.counts;
   }
 }
 
