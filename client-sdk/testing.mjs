@@ -1,5 +1,5 @@
 // Bundles `@ledgerline/client/testing` for ES modules and for CommonJS: the real node, without the parts that need
-// packages on which the client does not depend. This is plain JavaScript, and runs after tsc and commonjs.mjs from the
+// packages on which the client does not depend. This is plain JavaScript, and runs after tsc and bundles.mjs from the
 // root of the repository.
 import { join } from 'node:path';
 import { build } from 'esbuild';
@@ -20,11 +20,26 @@ const clientAt = (doors) => ({
   name: 'client',
   setup({ onResolve }) {
     onResolve({ filter: /^(@ledgerline\/client|#protocol)/ }, ({ path }) => doors[path] && { path: doors[path], external: true });
-    onResolve({ filter: /^#model\// }, ({ path }) => doors['#protocol'] && { path: `../../${path.slice(1)}`, external: true });
+    onResolve({ filter: /^#model\// }, ({ path }) => doors.model && { path: doors.model(path), external: true });
     onResolve({ filter: /^(@grpc\/grpc-js|protobufjs)/ }, () => ({ external: true }));
   },
 });
 
+await build({
+  ...common,
+  outfile: join(DIST, 'esm', 'testing.js'),
+  format: 'esm',
+  banner: { js: "import './load-dependencies.js';" },
+  plugins: [
+    clientAt({
+      '@ledgerline/client': './index.js',
+      '@ledgerline/client/internal': './internal.js',
+      '#protocol': './internal.js',
+      model: () => './model.js',
+    }),
+  ],
+});
+// For the tests of this repository, which use the unbundled client. The package omits it.
 await build({
   ...common,
   outfile: join(DIST, 'src', 'testing', 'index.js'),
@@ -35,6 +50,7 @@ await build({
       '@ledgerline/client': '../index.js',
       '@ledgerline/client/internal': '../internal.js',
       '#protocol': '../../protocol/index.js',
+      model: (path) => `../../${path.slice(1)}`,
     }),
   ],
 });

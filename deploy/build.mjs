@@ -7,7 +7,7 @@ import { existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync 
 import { availableParallelism } from 'node:os';
 import { dirname, join } from 'node:path';
 
-const BUNDLERS = ['client-sdk/commonjs.mjs', 'client-sdk/testing.mjs', 'deploy/bundle.mjs'];
+const BUNDLERS = ['client-sdk/bundles.mjs', 'client-sdk/testing.mjs', 'deploy/bundle.mjs'];
 /** Everything that the bundlers read or write. The lock file stands for the dependencies. */
 const BUNDLED = [
   ...BUNDLERS,

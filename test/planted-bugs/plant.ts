@@ -60,6 +60,7 @@ export async function withBug<T>(bug: PlantedBug, planting: Planting, run: (root
   return withDirectory(bug, (directory) => {
     const isInSdk = [...files.keys()].some((file) => file.startsWith(SDK));
     const root = isInSdk ? linkProject(directory) : directory;
+    if (!isInSdk) symlinkSync(`${BUILD}node_modules`, `${root}node_modules`);
     const parts = [...COPIED, ...copied];
     for (const part of parts.filter((inner) => !parts.some((outer) => inner.startsWith(`${outer}/`))))
       linkFolder(`${BUILD}${part}`, `${root}${part}`);
@@ -131,8 +132,10 @@ async function withDirectory<T>({ name }: PlantedBug, run: (root: string) => Pro
 function linkProject(directory: string): string {
   for (const folder of ['client-sdk/dist', 'client-sdk/gen', 'rpc/gen']) linkFolder(`${BUILD}../${folder}`, `${directory}${folder}`);
   for (const file of ['package.json', 'client-sdk/package.json']) linkSync(`${BUILD}../${file}`, `${directory}${file}`);
-  mkdirSync(`${directory}node_modules/@ledgerline`, { recursive: true });
-  symlinkSync(`${directory}client-sdk`, `${directory}node_modules/@ledgerline/client`);
+  const unbundled = 'node_modules/@ledgerline/client';
+  mkdirSync(`${directory}build/${unbundled}`, { recursive: true });
+  linkSync(`${BUILD}${unbundled}/package.json`, `${directory}build/${unbundled}/package.json`);
+  symlinkSync(`${directory}client-sdk/dist`, `${directory}build/${unbundled}/dist`);
   return `${directory}build/`;
 }
 

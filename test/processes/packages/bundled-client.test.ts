@@ -35,3 +35,26 @@ for (const load of ['await import', 'createRequire(import.meta.url)']) {
     assert.equal(execFileSync(process.execPath, ['--input-type=module'], { input, encoding: 'utf8' }), 'false\n');
   });
 }
+
+test('the ES modules of the package are a few bundles, whose entry points share their classes and the model', () => {
+  const input = `import { register } from 'node:module';
+    const hook = "export function load(url, context, next) { if (/dist.(src|protocol|model)./.test(url)) throw new Error(url); return next(url, context); }";
+    register('data:text/javascript,' + encodeURIComponent(hook));
+    const [client, internal, { memoryStore }, { memoryLedger }] = await Promise.all(
+      ['', '/internal', '/memory', '/testing'].map((path) => import('@ledgerline/client' + path)),
+    );
+    const testing = await memoryLedger();
+    const accounts = testing.ledger.accounts();
+    await accounts.open([{ id: 'a', asset: 'X', min: null }, { id: 'b', asset: 'X' }]);
+    await accounts.transfer({ key: 'paid', from: 'a', to: 'b', amount: 5n });
+    const { balance } = await accounts.get('b');
+    const handled = await new Promise((handle) => testing.ledger.consume({ name: 'c', store: memoryStore(), from: 'beginning', handle }));
+    let error;
+    try { internal.parseUrl('no url'); } catch (thrown) { error = thrown; }
+    console.log(testing.ledger instanceof client.Ledgerline, error.constructor === client.LedgerlineError, String(balance), handled.offset > 0);
+    await testing.close();`;
+  assert.equal(
+    execFileSync(process.execPath, ['--input-type=module', '--no-deprecation'], { input, encoding: 'utf8' }),
+    'true true 5 true\n',
+  );
+});
