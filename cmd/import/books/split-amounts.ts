@@ -29,7 +29,7 @@ interface Pair {
 export class SplitAmounts {
   readonly #file: RowFile;
   readonly #client: ImportClient;
-  /** `undefined` while no row may be split. */
+  /** `undefined` until the file is judged. */
   #byKey: ReadonlyMap<string, BadLine> | undefined;
 
   constructor(file: RowFile, client: ImportClient) {
@@ -41,6 +41,8 @@ export class SplitAmounts {
   async *survey(records: AsyncIterable<readonly ImportLine[]>): AsyncGenerator<readonly ImportLine[]> {
     const pairs = pairsOf(this.#file);
     const isSuspect = (item: ImportLine): boolean => item.kind === 'record' && pairs.some((pair) => maySplit(item, pair, this.#file));
+    // A row is skipped together with any earlier row that has its key, and the check must report both.
+    if (this.#file.skipBad) this.#byKey = await splitAmounts(this.#file);
     for await (const items of records) {
       if (this.#byKey === undefined && pairs.length > 0 && items.some(isSuspect)) this.#byKey = await splitAmounts(this.#file);
       yield items;

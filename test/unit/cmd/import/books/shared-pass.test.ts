@@ -24,3 +24,9 @@ test('a split amount is found in a later chunk, and all other rows are sent once
   const { bad } = await imports('--transfers --skip-bad', content);
   assert.deepEqual([bad, balance('shop')], [1, BigInt(ROWS + 1)]);
 });
+
+test('a row is counted as skipped if a split amount in a later chunk has its id', async () => {
+  const { imports, balance } = stubBooks();
+  const { bad, committed, check } = await imports('--transfers --skip-bad', fileOf('memo', 'tea', '0,bank,shop,12,500\n'));
+  assert.deepEqual([bad, check.rows, committed, balance('shop')], [2, ROWS - 1, ROWS - 1, BigInt(ROWS - 1)]);
+});
