@@ -76,6 +76,11 @@ export class ByteWriter {
     this.#view.setUint32(at, value, true);
   }
 
+  /** Overwrites the byte at this position of the current record. */
+  patchU8(position: number, value: number): void {
+    this.#bytes[this.#start + position] = value;
+  }
+
   /** Overwrites two bytes at this position of the current record. */
   patchU16(position: number, value: number): void {
     this.#view.setUint16(this.#start + position, value, true);

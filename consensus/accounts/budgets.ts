@@ -34,9 +34,6 @@ export interface Budgets {
 
 export const NO_BUDGETS: Budgets = { budget: null, counts: [], groups: [], budgetAtOpening: '', groupsAtOpening: [] };
 
-/** The encoded size of a count. */
-export const COUNT_BYTES = 4 + 6 + 16;
-
 const COMMA = 0x2c;
 const DIGIT_ZERO = 0x30;
 
@@ -82,11 +79,15 @@ export function encodeCounts(counts: readonly Count[]): ByteString {
   return byteString(writer.buffer, start, writer.position);
 }
 
+/** Moves `reader` from the start of the section to its counts, and returns their length. */
+export function seekCountsInSection(reader: ByteReader): number {
+  reader.u16();
+  return reader.u8();
+}
+
 /** `reader` is at the start of the section. */
 export function readBudgets(reader: ByteReader): Budgets {
-  reader.u16();
-  const countBytes = reader.u8();
-  const counted = new ByteReader(reader.bytes, reader.advance(countBytes), reader.at);
+  const counted = new ByteReader(reader.bytes, reader.advance(seekCountsInSection(reader)), reader.at);
   const textBytes = reader.u8();
   const textEnd = reader.at + textBytes;
   const counts: Count[] = [];

@@ -10,7 +10,7 @@ import { type Count, encodeCounts, isBudgeted } from './budgets.ts';
 import { Grant } from './grant.ts';
 import type { EndedHold, Hold } from './holds.ts';
 import { REVERSED, type ReversalState } from './reversal-state.ts';
-import { RecountedSettings, type Settings } from './settings.ts';
+import { LazySettings, type Settings } from './settings.ts';
 import type { Account } from './table-view.ts';
 
 /** The fields of an account that the rules use. */
@@ -183,7 +183,7 @@ export class Draft {
 
   /** `owner` must be the current state of the account. */
   setCounts(owner: AccountState, counts: readonly Count[]): void {
-    const settings = new RecountedSettings(owner.settings, counts);
+    const settings = LazySettings.withCounts(owner.settings, counts);
     const touched = this.#findTouched(owner.id);
     if (touched !== undefined) touched.settings = settings;
     else {

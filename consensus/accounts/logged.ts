@@ -10,10 +10,10 @@ import { annotationMutations, writeTransferLegs, writeTransferOutcome } from '#m
 import type { TransferRow } from '#model/transfer-row.js';
 import type { Decline } from '../vocabulary/accounts.ts';
 import { defined } from '../vocabulary/assert.ts';
-import { beginCounts, type Mutation, REVISION_EXTRA_BYTES, writeMutation } from '../vocabulary/effects.ts';
+import { beginCounts, endCounts, type Mutation, REVISION_EXTRA_BYTES, writeMutation } from '../vocabulary/effects.ts';
 import type { Key, Submission } from '../vocabulary/types.ts';
 import type { Spender } from './budget-rules.ts';
-import { COUNT_BYTES, writeCounts } from './budgets.ts';
+import { writeCounts } from './budgets.ts';
 import { NO_CONTENT } from './derived-records.ts';
 import type { Attempt, Draft } from './draft.ts';
 import type { Hold } from './holds.ts';
@@ -66,9 +66,9 @@ export function countedTransfer(
   for (const mutation of annotationMutations(posted, 0)) writeMutation(writer, mutation);
   writeTransferLegs(writer, posted, 0);
   for (const { number, settings } of owners) {
-    const { counts } = settings.budgets;
-    beginCounts(writer, number, time, COUNT_BYTES * counts.length);
-    writeCounts(writer, counts);
+    const countsAt = beginCounts(writer, number, time);
+    writeCounts(writer, settings.budgets.counts);
+    endCounts(writer, countsAt);
   }
   const outcomeAt = writer.length;
   writeTransferOutcome(writer, posted, 0);

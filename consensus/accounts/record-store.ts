@@ -1,5 +1,5 @@
 // Numbered records of any length, in pages of typed arrays. They are outside the JavaScript heap, whose limit does not
-// grow with the machine. The store never changes written bytes, so a reader stays valid after its record is
+// grow with the machine. Only `overwrite` changes written bytes, so a reader stays valid after its record is
 // replaced or deleted.
 import { ByteReader, uint32At } from '#model/bytes.js';
 import { defined } from '../vocabulary/assert.ts';
@@ -31,7 +31,7 @@ export interface FrozenList<Item> {
 class Page {
   /** The position of each record in `bytes`, or 0 if there is none. */
   readonly starts = new Uint32Array(PAGE_RECORDS);
-  /** Append-only. `repack` replaces it. */
+  /** Records are appended, and never move within it. `repack` replaces it. */
   bytes = new Uint8Array(0);
   end = 0;
   liveBytes = 0;
@@ -98,6 +98,15 @@ export class RecordStore {
     const bytes = LENGTH_BYTES + record.length;
     if (page.end + bytes > page.bytes.length) page.repack(bytes + this.#growthOf(page));
     page.append(number % PAGE_RECORDS, record);
+  }
+
+  /**
+   * Replaces the next bytes of `record` with those from `start` up to `end`. `get` must have returned it since the last
+   * `set` or `delete`. Other readers and frozen lists may see the change, so none may read those bytes afterwards.
+   */
+  overwrite(record: ByteReader, source: Uint8Array, start: number, end: number): void {
+    const { bytes } = record;
+    for (let from = start, to = record.advance(end - start); from < end; from++, to++) bytes[to] = source[from] as number;
   }
 
   delete(number: number): void {

@@ -3,7 +3,7 @@
 import { ByteReader, byteString, bytesOf } from '#model/bytes.js';
 import { ACCOUNT_STATUSES, type AccountStatus, type ByteString } from '../vocabulary/accounts.ts';
 import { defined } from '../vocabulary/assert.ts';
-import { type Budgets, type Count, encodeBudgets, NO_BUDGETS, readBudgets } from './budgets.ts';
+import { type Budgets, type Count, encodeBudgets, NO_BUDGETS, readBudgets, seekCountsInSection } from './budgets.ts';
 
 /** Set in the status byte if the settings have a section for budgets. */
 const HAS_BUDGETS = 0x80;
@@ -53,18 +53,42 @@ export function seekCounts(record: ByteReader): number {
   record.u16();
   if ((record.u8() & HAS_BUDGETS) === 0) return 0;
   for (let skipped = 0; skipped < STRINGS; skipped++) record.advance(record.u8());
-  record.u16();
-  return record.u8();
+  return seekCountsInSection(record);
 }
 
 function withEncoding(fields: SettingsFields, budgets: Budgets, encoded: ByteString): Settings {
   const { asset, status, min, max, minAtOpening, maxAtOpening, metadata } = fields;
-  const lowest = min === null ? Number.NEGATIVE_INFINITY : Number(min);
-  const highest = max === null ? Number.POSITIVE_INFINITY : Number(max);
-  return { asset, status, min, max, minAtOpening, maxAtOpening, metadata, budgets, encoded, lowest, highest };
+  return {
+    asset,
+    status,
+    min,
+    max,
+    minAtOpening,
+    maxAtOpening,
+    metadata,
+    budgets,
+    encoded,
+    lowest: lowestOf(min),
+    highest: highestOf(max),
+  };
+}
+
+function lowestOf(min: bigint | null): number {
+  return min === null ? Number.NEGATIVE_INFINITY : Number(min);
+}
+
+function highestOf(max: bigint | null): number {
+  return max === null ? Number.POSITIVE_INFINITY : Number(max);
 }
 
 const DIGIT_ZERO = 0x30;
+
+/** The bytes from `start` up to, but not including, `end`. */
+interface ByteRange {
+  readonly bytes: Uint8Array;
+  readonly start: number;
+  readonly end: number;
+}
 
 /** Settings whose metadata is decoded on demand, so that a payment does not copy it. A spread omits the getters. */
 export class LazySettings implements Settings {
@@ -77,67 +101,48 @@ export class LazySettings implements Settings {
   readonly budgets: Budgets;
   readonly lowest: number;
   readonly highest: number;
-  readonly #bytes: Uint8Array;
-  readonly #metadataAt: number;
-  readonly #end: number;
+  readonly #metadata: ByteString | ByteRange;
 
-  /** `record` has the encoded settings as a `text`. Only the bytes of its counts may change later. */
-  constructor(record: ByteReader) {
+  private constructor(fields: Omit<SettingsFields, 'metadata' | 'budgets'>, budgets: Budgets, metadata: ByteString | ByteRange) {
+    this.asset = fields.asset;
+    this.status = fields.status;
+    this.min = fields.min;
+    this.max = fields.max;
+    this.minAtOpening = fields.minAtOpening;
+    this.maxAtOpening = fields.maxAtOpening;
+    this.budgets = budgets;
+    this.lowest = lowestOf(this.min);
+    this.highest = highestOf(this.max);
+    this.#metadata = metadata;
+  }
+
+  /** `record` has the encoded settings as a `text`. Its metadata is read later, and must not change. */
+  static read(record: ByteReader): Settings {
     const length = record.u16();
-    this.#bytes = record.bytes;
-    this.#end = record.at + length;
+    const end = record.at + length;
     const flags = record.u8();
-    this.status = defined(ACCOUNT_STATUSES[flags & ~HAS_BUDGETS], 'the status of an account');
-    this.asset = record.raw(record.u8());
-    this.min = readLimit(record);
-    this.max = readLimit(record);
-    this.minAtOpening = readLimit(record);
-    this.maxAtOpening = readLimit(record);
-    this.budgets = (flags & HAS_BUDGETS) === 0 ? NO_BUDGETS : readBudgets(record);
-    this.lowest = Number(this.min ?? Number.NEGATIVE_INFINITY);
-    this.highest = Number(this.max ?? Number.POSITIVE_INFINITY);
-    this.#metadataAt = record.at;
+    const fields = {
+      status: defined(ACCOUNT_STATUSES[flags & ~HAS_BUDGETS], 'the status of an account'),
+      asset: record.raw(record.u8()),
+      min: readLimit(record),
+      max: readLimit(record),
+      minAtOpening: readLimit(record),
+      maxAtOpening: readLimit(record),
+    };
+    const budgets = (flags & HAS_BUDGETS) === 0 ? NO_BUDGETS : readBudgets(record);
+    return new LazySettings(fields, budgets, record.at === end ? '' : { bytes: record.bytes, start: record.at, end });
   }
 
-  get metadata(): ByteString {
-    return byteString(this.#bytes, this.#metadataAt, this.#end);
-  }
-
-  get encoded(): ByteString {
-    return settingsOf(this).encoded;
-  }
-}
-
-/** Settings with other counts for the same budget. Like `LazySettings`, they copy no metadata. */
-export class RecountedSettings implements Settings {
-  readonly asset: ByteString;
-  readonly status: AccountStatus;
-  readonly min: bigint | null;
-  readonly max: bigint | null;
-  readonly minAtOpening: bigint | null;
-  readonly maxAtOpening: bigint | null;
-  readonly budgets: Budgets;
-  readonly lowest: number;
-  readonly highest: number;
-  /** Never of this class, so that the payments of a busy account do not form a chain. */
-  readonly #original: Settings;
-
-  constructor(settings: Settings, counts: readonly Count[]) {
+  /** The settings with other counts for the same budget. */
+  static withCounts(settings: Settings, counts: readonly Count[]): Settings {
     const { budget, groups, budgetAtOpening, groupsAtOpening } = settings.budgets;
-    this.asset = settings.asset;
-    this.status = settings.status;
-    this.min = settings.min;
-    this.max = settings.max;
-    this.minAtOpening = settings.minAtOpening;
-    this.maxAtOpening = settings.maxAtOpening;
-    this.budgets = { budget, counts, groups, budgetAtOpening, groupsAtOpening };
-    this.lowest = settings.lowest;
-    this.highest = settings.highest;
-    this.#original = settings instanceof RecountedSettings ? settings.#original : settings;
+    const metadata = settings instanceof LazySettings ? settings.#metadata : settings.metadata;
+    return new LazySettings(settings, { budget, counts, groups, budgetAtOpening, groupsAtOpening }, metadata);
   }
 
   get metadata(): ByteString {
-    return this.#original.metadata;
+    const metadata = this.#metadata;
+    return typeof metadata === 'string' ? metadata : byteString(metadata.bytes, metadata.start, metadata.end);
   }
 
   get encoded(): ByteString {

@@ -5,7 +5,7 @@ import type { TransferRequest } from '#model/request-columns.js';
 import { countLeg, type Spender, type SpendingContext, withinBudgets } from './budget-rules.ts';
 import type { Count } from './budgets.ts';
 import type { PendingAccounts } from './pending-accounts.ts';
-import { RecountedSettings, type Settings } from './settings.ts';
+import { LazySettings, type Settings } from './settings.ts';
 import type { TransferGroup } from './transfer-group.ts';
 
 interface Copy extends Spender {
@@ -44,7 +44,7 @@ export class CountsDraft {
   }
 
   setCounts(owner: Copy, counts: readonly Count[]): void {
-    owner.settings = new RecountedSettings(owner.settings, counts);
+    owner.settings = LazySettings.withCounts(owner.settings, counts);
     if (!this.owners.includes(owner)) this.owners.push(owner);
   }
 

@@ -1,7 +1,7 @@
 // The mutations in the effects of a transaction, which specify the changes that every node applies to its accounts.
 // log/FORMAT.md ("Account effects") has the layout. model/outcome.ts writes the other part of the effects.
 
-import { ByteReader, type ByteWriter, uint16At, uint32At } from '#model/bytes.js';
+import { ByteReader, type ByteWriter, byteString, uint16At, uint32At } from '#model/bytes.js';
 import {
   EFFECTS_HEADER_BYTES,
   KIND_DATE,
@@ -46,9 +46,6 @@ export const KIND_COUNTS = 20;
 
 /** How much longer a revision is than a change. */
 export const REVISION_EXTRA_BYTES = 24;
-
-/** The positions of the fields of the mutation `counts`. */
-export const COUNTS_FIELD_AT = { account: 1, length: 11, counts: 12 } as const;
 
 export interface PlacedHold {
   /** The 16 bytes of the id's digest. */
@@ -123,8 +120,9 @@ export function writeMutation(writer: ByteWriter, mutation: Mutation): void {
     writer.u32(mutation.account);
     writer.text(mutation.settings);
   } else if (mutation.kind === 'counts') {
-    beginCounts(writer, mutation.account, mutation.time, mutation.counts.length);
+    const countsAt = beginCounts(writer, mutation.account, mutation.time);
     writer.raw(mutation.counts);
+    endCounts(writer, countsAt);
   } else if (mutation.kind === 'hold') {
     const { digest, from, to, amount, expiresAt, id } = mutation.hold;
     writer.u8(mutation.isIndexed ? KIND_INDEXED_HOLD : KIND_HOLD);
@@ -163,12 +161,22 @@ export function writeMutation(writer: ByteWriter, mutation: Mutation): void {
   } else unreachable(mutation);
 }
 
-/** Writes what precedes the counts in their mutation. */
-export function beginCounts(writer: ByteWriter, account: number, time: number, countsBytes: number): void {
+/** Writes what precedes the counts in their mutation, and returns their position. They follow, and then `endCounts`. */
+export function beginCounts(writer: ByteWriter, account: number, time: number): number {
   writer.u8(KIND_COUNTS);
   writer.u32(account);
   writer.u48(time);
-  writer.u8(countsBytes);
+  writer.u8(0);
+  return writer.length;
+}
+
+export function endCounts(writer: ByteWriter, countsAt: number): void {
+  writer.patchU8(countsAt - 1, writer.length - countsAt);
+}
+
+/** Reads the mutation `counts` after its kind. It skips the counts, which are from `countsAt` up to `reader.at`. */
+export function locateCounts(reader: ByteReader): { account: number; time: number; countsAt: number } {
+  return { account: reader.u32(), time: reader.u48(), countsAt: reader.advance(reader.u8()) };
 }
 
 function writeStep(writer: ByteWriter, step: ReversalStep): void {
@@ -273,8 +281,10 @@ export function readMutation(reader: ByteReader): Mutation {
       return { kind: 'open', id: reader.text(), settings: reader.text() };
     case KIND_UPDATE:
       return { kind: 'update', account: reader.u32(), settings: reader.text() };
-    case KIND_COUNTS:
-      return { kind: 'counts', account: reader.u32(), time: reader.u48(), counts: reader.raw(reader.u8()) };
+    case KIND_COUNTS: {
+      const { account, time, countsAt } = locateCounts(reader);
+      return { kind: 'counts', account, time, counts: byteString(reader.bytes, countsAt, reader.at) };
+    }
     case KIND_HOLD:
     case KIND_INDEXED_HOLD: {
       const head = { digest: reader.raw(ID_BYTES), from: reader.u32(), to: reader.u32(), amount: reader.u128() };

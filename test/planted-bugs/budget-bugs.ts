@@ -109,12 +109,12 @@ export const BUDGET_BUGS = {
     file: 'consensus/accounts/snapshot-records.js',
     find: 'row.settings = group.settings;',
     replace:
-      'row.settings = new RecountedSettings(decodeSettings(group.settings), decodeSettings(group.settings).budgets.counts.map((one) => ({ ...one, used: 0n }))).encoded;',
+      'row.settings = LazySettings.withCounts(decodeSettings(group.settings), decodeSettings(group.settings).budgets.counts.map((one) => ({ ...one, used: 0n }))).encoded;',
     also: [
       {
         file: 'consensus/accounts/snapshot-records.js',
         find: 'import { assetOf }',
-        replace: 'import { assetOf, decodeSettings, RecountedSettings }',
+        replace: 'import { assetOf, decodeSettings, LazySettings }',
       },
     ],
     simulator: ['accounts'],

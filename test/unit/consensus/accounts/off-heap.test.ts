@@ -127,6 +127,16 @@ test('a view needs little memory for changes that are far apart, and frees them 
   assert.equal(view.memoryBytes, 0);
 });
 
+test('a record is overwritten in place, but only within its own bytes', () => {
+  const store = new RecordStore();
+  for (const number of [0, 1]) store.set(number, bytesOf('abcd'));
+  const record = store.get(0) ?? assert.fail('the record is missing');
+  record.advance(2);
+  store.overwrite(record, bytesOf('.XY.'), 1, 3);
+  assert.throws(() => store.overwrite(record, bytesOf('Z'), 0, 1), /record is complete/);
+  assert.deepEqual([store.get(0)?.raw(4), store.get(1)?.raw(4)], ['abXY', 'abcd']);
+});
+
 test('lazy settings and views keep their values after the account is updated', () => {
   const { table } = new AccountBook();
   const limits = { min: -7n, max: null, minAtOpening: 7n, maxAtOpening: 2n ** 127n };
