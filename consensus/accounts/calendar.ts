@@ -63,14 +63,18 @@ function daysSinceFirstOfMonth(date: number): number {
 /** The zone database of the runtime, with a cache, because `Intl` takes longer than the rest of a payment. */
 export function runtimeZones(): Zones {
   const cache = new Map<string, OffsetMsAt | undefined>();
+  // Each payment decodes the name again. Comparing it with the last one is cheaper than hashing it.
+  let last: { readonly given: string; readonly offsetMsAt: OffsetMsAt | undefined } | undefined;
   return (given) => {
+    if (given === last?.given) return last.offsetMsAt;
     // `Intl` ignores case.
     const name = given.toLowerCase();
     if (!cache.has(name)) {
       if (cache.size === CACHED_ZONES_MAX) cache.clear();
       cache.set(name, maybeLoad(name));
     }
-    return cache.get(name);
+    last = { given, offsetMsAt: cache.get(name) };
+    return last.offsetMsAt;
   };
 }
 
