@@ -122,7 +122,7 @@ export function openedBudgets(operation: OperationOf<'open'>, context: RuleConte
   return { ...budgets, budgetAtOpening: budgetText(budgets.budget), groupsAtOpening: budgets.groups.map(({ account }) => account) };
 }
 
-/** Every update advances the counts, because its replay cannot tell whether it named the budget, and states it again. */
+/** Every update advances the counts, because a replay cannot tell if it named the budget, and states it again. */
 export function updatedBudgets(operation: OperationOf<'update'>, { settings }: DraftAccount, context: RuleContext): Budgets | Failure {
   const { draft } = context;
   // A new count or group has not counted the earlier holds of this transaction, which have the same offset.
