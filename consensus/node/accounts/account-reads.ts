@@ -105,6 +105,8 @@ export class AccountReads {
   readonly #kept = new Map<PastSums, Cancel>();
   /** The reports over past counters that have yet to finish reading the log, and until when each counts as active. */
   readonly #summing = new Set<{ activeUntil: number }>();
+  /** By their timeout. See `#applyCommitted`. */
+  readonly #unstartedWaits = new Map<number, Promise<Refusal | undefined>>();
 
   constructor(context: PartitionContext, replica: ReadReplica, service: PartitionService) {
     this.#context = context;
@@ -280,8 +282,23 @@ export class AccountReads {
     return (await this.#applyCommitted(timeoutMs)) ?? this.#unavailability();
   }
 
-  /** Waits until everything that was acknowledged before the call is applied here. */
-  async #applyCommitted(timeoutMs: number): Promise<Refusal | undefined> {
+  /**
+   * Waits until everything that was acknowledged before the call is applied here. The reads of one message share a
+   * wait. A read joins only a wait that has not started, because an earlier read index may miss an acknowledged write.
+   */
+  #applyCommitted(timeoutMs: number): Promise<Refusal | undefined> {
+    let wait = this.#unstartedWaits.get(timeoutMs);
+    if (wait === undefined) {
+      wait = Promise.resolve().then(() => {
+        this.#unstartedWaits.delete(timeoutMs);
+        return this.#waitForReadIndex(timeoutMs);
+      });
+      this.#unstartedWaits.set(timeoutMs, wait);
+    }
+    return wait;
+  }
+
+  async #waitForReadIndex(timeoutMs: number): Promise<Refusal | undefined> {
     const deadline = new Deadline(this.#context.timers, timeoutMs);
     try {
       const offset = await linearizableOffset({ context: this.#context, replica: this.#replica, service: this.#service }, deadline);
