@@ -54,6 +54,8 @@ export class AccountHistory {
   readonly #parts: AccountHistoryParts;
   /** The newest first. Committed entries never change. */
   #parsed: readonly ParsedEntry[] = [];
+  /** A reader remembers the positions of rows, so an entry is scanned once for as long as a cache holds it. */
+  readonly #readers = new WeakMap<Entry, ParsedEntry['read']>();
   /**
    * The previous offset of archived links, by account number and offset. They are dropped a generation at a time,
    * because finding the oldest key of a `Map` takes longer with each deletion.
@@ -108,10 +110,11 @@ export class AccountHistory {
 
   /** Reads derived records by id. It finds the records of all transactions that were applied before the call. */
   records(ids: readonly Uint8Array[]): Promise<Available<(NamedKeyRecord | undefined)[]>> {
+    const { keyIndex, partition } = this.#context;
     return this.#readIfAvailable(async () => {
       // Check the memtable first, because it drops a record only after the index has it.
       const recent = ids.map((id) => this.#parts.ledger.recentRecord(id));
-      if (!recent.includes(undefined)) return recent;
+      if (ids.every((id, at) => recent[at] !== undefined || !keyIndex.mayContain(partition, id))) return recent;
       const indexed = await readKeys(this.#context, ids);
       return recent.map((record, at) => record ?? indexed[at]);
     });
@@ -144,7 +147,8 @@ export class AccountHistory {
   async #readEntry(offset: number, wait: ArchiveWait): Promise<ParsedEntry | undefined> {
     const entry = await this.#parts.reader.batchAtOffset(offset, wait);
     if (entry === undefined || !holds(entry, offset)) return undefined;
-    const parsed = { entry, read: batchReader(entry.payload, entry.count) };
+    const parsed = { entry, read: this.#readers.get(entry) ?? batchReader(entry.payload, entry.count) };
+    this.#readers.set(entry, parsed.read);
     this.#parsed = [parsed, ...this.#parsed].slice(0, PARSED_ENTRIES_MAX);
     return parsed;
   }
