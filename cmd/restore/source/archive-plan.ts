@@ -17,7 +17,7 @@ import { toHex } from '../../../log/format/bytes.ts';
 import type { CommandError } from '../../shared/exit.ts';
 import { parseInteger } from '../../shared/parse-integer.ts';
 import { tableText } from '../../shared/table.ts';
-import { holdsText, rangeJson } from './backup-open.ts';
+import { rangeJson, startText } from './backup-open.ts';
 import {
   type CutArguments,
   checkKeepsTransactions,
@@ -187,10 +187,10 @@ function historyJson(history: PlannedHistory): Record<string, unknown> {
 
 function historyText({ partitions }: PlannedHistory): string {
   return tableText({
-    columns: ['partition', 'holds', 'last offset', 'last transaction', 'last index', 'chain digest'],
+    columns: ['partition', 'starts', 'last offset', 'last transaction', 'last index', 'chain digest'],
     rows: partitions.map((plan) => {
       const { partition, base, last } = plan;
-      return [String(partition), holdsText(base), String(last.nextOffset - 1), lastTimeText(plan), String(last.index), toHex(last.digest)];
+      return [String(partition), startText(base), String(last.nextOffset - 1), lastTimeText(plan), String(last.index), toHex(last.digest)];
     }),
   });
 }

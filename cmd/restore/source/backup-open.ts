@@ -122,21 +122,21 @@ export function rangeJson({ partition, base, last }: PartitionRange): Record<str
   };
 }
 
-export function holdsText(base: LogBase): string {
-  return base.index === 0 ? 'everything' : `after offset ${base.nextOffset - 1}, from a snapshot`;
+export function startText(base: LogBase): string {
+  return base.index === 0 ? 'at offset 1' : `after offset ${base.nextOffset - 1}, from a snapshot`;
 }
 
 export function manifestText(manifest: BackupManifest): string {
   const rows = manifest.partitions.map(({ partition, base, last, files }) => [
     String(partition),
-    holdsText(base),
+    startText(base),
     String(last.nextOffset - 1),
     String(last.index),
     String(files.length),
     bytesAmount(files.reduce((sum, { bytes }) => sum + bytes, 0)),
     toHex(last.digest),
   ]);
-  const table = tableText({ columns: ['partition', 'holds', 'last offset', 'last index', 'files', 'size', 'chain digest'], rows });
+  const table = tableText({ columns: ['partition', 'starts', 'last offset', 'last index', 'files', 'size', 'chain digest'], rows });
   const earlier = manifest.archive === undefined ? [] : [`earlier history: ${manifest.archive.settings.url}`];
   return [table, ...earlier, ...manifest.partitions.flatMap(missingText)].join('\n');
 }

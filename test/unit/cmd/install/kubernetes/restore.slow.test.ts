@@ -193,7 +193,7 @@ test('a survivor is exported only to nodes, and restores without an archive', as
   assert.equal(await record('old').successorOf(CLUSTER), undefined);
   await prepare('next', { fromClaims: ['data-old-0'] });
   assert.equal((await fill('next-0', { extra: { tls }, addressOf: () => peer }))?.length, 64);
-  assert.match((await record('next').read())?.stored.report ?? '', /everything +40 .*were not read.*data-old-1/s);
+  assert.match((await record('next').read())?.stored.report ?? '', /at offset 1 +40 .*were not read.*data-old-1/s);
   assert.ok(!(await readdir(path('next-0'))).includes('.restore'));
 });
 
