@@ -14,8 +14,8 @@ export async function reconcile(accounts: Accounts, period: Period, lines: Itera
   };
   for (const { reference, amount } of lines) add(reference, 'bank', amount);
   for await (const { key, tags, offset, amount } of accounts.statement(bankId, { ...period, by: 'effectiveAt' })) {
-    const reference =
-      tags?.reference ?? (typeof key === 'string' ? key.replace(/^settle\d+:/, '') : `offset ${offset}`);
+    const fallback = typeof key === 'string' ? key.replace(/^settle\d+:/, '') : `offset ${offset}`;
+    const reference = tags?.reference ?? fallback;
     add(reference, 'ledger', -amount); // a deposit debits the bank account
   }
   const differences = [...sums].filter(([, { bank = 0n, ledger = 0n }]) => bank !== ledger);
