@@ -63,7 +63,15 @@ export function queryAccounts<Kind extends WireAccountAnswer['kind']>(
   return withScope(context, options, (scope) => queryInScope(context, what, scope));
 }
 
-export async function queryInScope<Kind extends WireAccountAnswer['kind']>(
+export function queryInScope<Kind extends WireAccountAnswer['kind']>(
+  context: ClientContext,
+  what: QueryCall<Kind>,
+  scope: CallScope,
+): Promise<Answered<Kind>> {
+  return context.cluster.reads.run(scope, `readAccounts ${what.query.kind}`, () => sendQuery(context, what, scope));
+}
+
+async function sendQuery<Kind extends WireAccountAnswer['kind']>(
   { cluster }: ClientContext,
   what: QueryCall<Kind>,
   scope: CallScope,

@@ -21,6 +21,7 @@ import { LedgerlineError } from '../api/errors.ts';
 import type { ClusterChoice } from './cluster-choice.ts';
 import { type NodeConnection, TransportError, transportError } from './connection.ts';
 import { type Diagnosis, leaderOutOfReach, noNodeResponds, refusalAt } from './diagnosis.ts';
+import { ReadQueues } from './read-queues.ts';
 import { kindIn, type ReportedKind } from './restore-metadata.ts';
 import { Routes } from './routes.ts';
 import { Timer } from './timer.ts';
@@ -70,6 +71,7 @@ export function responseTimeoutMs({ roundTripMs }: NodeConnection): number {
 }
 
 export class Cluster {
+  readonly reads = new ReadQueues();
   readonly #client: string;
   readonly #tls: TlsIdentity | undefined;
   /** The client acts on behalf of a scoped caller. */

@@ -25,7 +25,7 @@ async function readIndex(cluster: Cluster, scope: CallScope): Promise<{ readonly
   const { partition } = scope;
   const request = () => encodeCommittedOffsetRequest({ hello: cluster.hello(), partition });
   const call = { method: 'committedOffset', request, decode: decodeCommittedOffsetResponse, writes: false } as const;
-  const answer = await callLeader(cluster, scope, call);
+  const answer = await cluster.reads.run(scope, call.method, () => callLeader(cluster, scope, call));
   if (answer.kind === 'refused') throw refusalError(scope, answer);
   cluster.learnApplied(partition, answer.offset);
   return answer;

@@ -30,9 +30,11 @@ export class KeyResolver {
   async lookup(scope: CallScope, key: WireKey, { linearizable }: LookupOptions): Promise<KeyUse> {
     const { cluster } = this.#context;
     const request = () => encodeLookupRequest({ hello: cluster.hello(), partition: scope.partition, key });
+    const call = { method: 'lookup', request, decode: decodeLookupResponse, writes: false } as const;
+    // A linearizable lookup waits only once. During a wait between its two calls, the leader could restart unnoticed.
     const answer = await (linearizable === true
-      ? linearizableLookup(cluster, scope, key)
-      : callLeader(cluster, scope, { method: 'lookup', request, decode: decodeLookupResponse, writes: false }));
+      ? cluster.reads.run(scope, 'linearizable lookup', () => linearizableLookup(cluster, scope, key))
+      : cluster.reads.run(scope, call.method, () => callLeader(cluster, scope, call)));
     if (answer.kind === 'not-yet') return answer;
     if (answer.kind === 'committed') return committedAnswer(answer, answer.decline && publicDecline(answer.decline));
     if (answer.code !== 'KEY_EXPIRED' || key.kind === 'named') throw refusalError(scope, answer);
