@@ -1,7 +1,7 @@
 // The interceptor that applies a client's limits to each of its calls: the number of open calls, the size of a request,
 // the memory held by its open requests, and its request and byte rates.
 import { Metadata, ServerInterceptingCall, type ServerInterceptor, status as Status } from '@grpc/grpc-js';
-import { CODE_TRAILER, ledgerService, MESSAGE_BYTES_MAX } from '#protocol';
+import { CODE_TRAILER, ledgerService, MESSAGE_BYTES_MAX, STREAMED_METHODS } from '#protocol';
 import { CLIENT_REQUEST_BYTES_MAX, DECODED_VALUE_BYTES, STATE_READ_KEYS_MAX } from '../../consensus/vocabulary/limits.ts';
 import type { LogRpc } from '../events.ts';
 import { safeText, setTrailer } from '../safe-status.ts';
@@ -9,6 +9,7 @@ import type { ClientLimits, ClientUsage, Rates } from './client-usage.ts';
 import type { ConnectedClients } from './connected-clients.ts';
 import type { HeldMemory } from './held-memory.ts';
 import { IncomingMessages } from './incoming-messages.ts';
+import { ReadStarts } from './read-starts.ts';
 
 /**
  * Calls whose requests may be large: submits, long lists of account ids, and those with fields that the client library
@@ -22,9 +23,11 @@ const LONG_REQUESTS: ReadonlySet<string> = new Set([
   ledgerService.tail.path,
   ledgerService.scanAccounts.path,
 ]);
+const SMALL_READS: ReadonlySet<string> = new Set(STREAMED_METHODS.map((method) => ledgerService[method].path));
 
 export function limitCalls(clients: ConnectedClients, held: HeldMemory, log: LogRpc): ServerInterceptor {
   const incoming = new IncomingMessages();
+  const reads = new ReadStarts();
   return ({ path }, call) => {
     const remote = call.getPeer();
     const client = clients.at(remote);
@@ -50,7 +53,12 @@ export function limitCalls(clients: ConnectedClients, held: HeldMemory, log: Log
             }
             client.streams++;
             isOpen = true;
-            throttle(client, rates, () => proceed(metadata));
+            const maybeStart = (): boolean => {
+              if (!isOpen) return false;
+              proceed(metadata);
+              return true;
+            };
+            throttle(client, rates, () => (SMALL_READS.has(path) ? reads.add(maybeStart) : proceed(metadata)));
             // The submit handler charges SubmitOne as a transaction, so it must not delay the client's other calls.
             if (path !== ledgerService.submitOne.path) client.calls.countRequest();
           },
