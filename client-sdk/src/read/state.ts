@@ -107,8 +107,8 @@ export async function readState(
   const busyHint = isCallersOffset ? 'check that `at` is an offset of this partition, or try again later' : undefined;
   const nodes = { node, isForAnyNode: from !== 'leader' && node === undefined };
   const call = { method: 'readState', request, decode: decodeReadStateResponse, writes: false, ...nodes, busy, busyHint } as const;
-  // Reads that wait for one node, or for an offset that may never be applied, must not delay the others.
-  const kind = `readState ${isCallersOffset} ${node ?? ''}`;
+  // Reads that wait for a quorum, for one node, or for an offset that may never be applied, must not delay the others.
+  const kind = `readState ${at.kind} ${isCallersOffset} ${node ?? ''}`;
   const answer = await cluster.reads.run(scope, kind, () => callNode(cluster, scope, call, choose));
   if (answer.kind === 'refused') throw refusalError(scope, answer);
   cluster.learnApplied(partition, answer.offset);

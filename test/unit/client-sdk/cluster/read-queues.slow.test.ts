@@ -94,6 +94,16 @@ test('reads that hang delay neither another kind of read nor another partition',
   await burst;
 });
 
+test('a local state read does not wait behind linearizable ones, which hang without a quorum', async (t) => {
+  const { ledger, wire } = await setUp(t);
+  const burst = burstOf(BURST, () => ledger.state().get('k', PATIENT));
+  await nextIteration();
+  wire.passes = true;
+  assert.equal((await ledger.state().get('k', { at: 'local', deadlineMs: 5_000 })).value, undefined);
+  wire.release();
+  await burst;
+});
+
 // During a wait between its two calls, the leader could restart unnoticed, and report a committed key as unused.
 test('a linearizable lookup does not wait again after the leader has confirmed its offset', async (t) => {
   const { ledger, wire } = await setUp(t);
