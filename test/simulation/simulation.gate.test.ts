@@ -17,6 +17,8 @@ const FIRST = Number(process.env.SIM_FIRST ?? 1);
 const MISSING_MAX = 10;
 /** The same for the events of each feature, which only some of the histories have. */
 const FEATURE_MISSING_SHARE = 0.3;
+/** A feature that misses more gets these further histories, because any change of the node redraws all of them. */
+const FURTHER_SEEDS = 40;
 const SEEDS_BEYOND = 8;
 /** The number of seeds that are rerun in fresh processes: one with the usual limits, and one with small limits. */
 const SEEDS_AGAIN = 2;
@@ -34,7 +36,7 @@ test(`${SEEDS} random histories violate no guarantee, and the cluster recovers w
   context.diagnostic(`${SEEDS} seeds from ${FIRST} on, ${committed} transactions committed`);
   assert.equal(tally.describeFailures(), '');
   const skip = SEEDS < SEEDS_FOR_COVERAGE && `long form: SIM_SEEDS=${SEEDS_FOR_COVERAGE}`;
-  await context.test('the histories reach the listed events', { skip }, () => {
+  await context.test('the histories reach the listed events', { skip }, async () => {
     const unknown = [...counts.keys()].filter(
       (what) => what.startsWith('message: ') && !MESSAGE_KINDS.some((kind) => what === `message: ${kind}`),
     );
@@ -45,9 +47,15 @@ test(`${SEEDS} random histories violate no guarantee, and the cluster recovers w
     context.diagnostic(`did not happen: ${missing.join('; ') || 'nothing'}`);
     assert.ok(missing.length <= MISSING_MAX, missing.join('; '));
     for (const [feature, events] of FEATURE_EVENTS) {
+      const lackingMax = FEATURE_MISSING_SHARE * events.length;
+      if (missingOf(counts, events).length > lackingMax) {
+        const seeds = take(seedsWith([feature], FIRST + SEEDS), FURTHER_SEEDS);
+        await runSeeds({ seeds, jobs: availableParallelism() }, (result) => tally.add(result));
+        assert.equal(tally.describeFailures(), '');
+      }
       const lacking = missingOf(counts, events);
       context.diagnostic(`did not happen with ${feature}: ${lacking.join('; ') || 'nothing'}`);
-      assert.ok(lacking.length <= FEATURE_MISSING_SHARE * events.length, `${feature}: ${lacking.join('; ')}`);
+      assert.ok(lacking.length <= lackingMax, `${feature}: ${lacking.join('; ')}`);
     }
   });
 });
