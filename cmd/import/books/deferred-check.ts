@@ -1,9 +1,6 @@
 // Lets a check share the pass that validates a file. Its failure is reported later, so that a bad line anywhere in the
 // file takes precedence, and several checks fail in a fixed order.
-import type { BadLine } from '../formats/import-records.ts';
-import type { FileTransfer } from './transfer-rows.ts';
-
-type Page = readonly (FileTransfer | BadLine)[];
+import type { FileTransfer, Page } from './transfer-rows.ts';
 
 /** Receives each page of valid rows, in order. It only reads from the cluster, and rejects to refuse the file. */
 export type PageCheck = (rows: readonly FileTransfer[]) => Promise<void>;

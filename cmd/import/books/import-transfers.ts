@@ -3,7 +3,6 @@
 
 import { type AccountTransaction, LedgerlineError } from '@ledgerline/client';
 import { CommandError, EXIT } from '../../shared/exit.ts';
-import type { BadLine } from '../formats/import-records.ts';
 import { AbsentIds } from '../records/absent-ids.ts';
 import { checkKeyFields, type Match, type SharedContent } from '../records/changed-key-fields.ts';
 import type { ImportClient } from '../records/import-client.ts';
@@ -22,7 +21,7 @@ import { ReversedRows } from './reversed-rows.ts';
 import { checkedRows, checkRows } from './row-check.ts';
 import type { RowFile, RowSettings } from './row-file.ts';
 import { SplitAmounts } from './split-amounts.ts';
-import { type FileTransfer, type Leg, legsText, transfersOf } from './transfer-rows.ts';
+import { type FileTransfer, type Leg, legsText, type Page, transfersOf } from './transfer-rows.ts';
 import { type CheckedFile, noTotals, probeTransfers, TransferSender, withTotals } from './transfer-sending.ts';
 import { undatedRowsCheck, unmappedDateColumn } from './unmapped-dates.ts';
 import { previewUsedIds } from './used-id-preview.ts';
@@ -124,8 +123,6 @@ function netText(legs: readonly Leg[]): string {
   for (const { from, to, amount } of legs) sums.set(from, (sums.get(from) ?? 0n) - amount).set(to, (sums.get(to) ?? 0n) + amount);
   return [...sums].map(String).sort().join();
 }
-
-type Page = readonly (FileTransfer | BadLine)[];
 
 async function* withoutAbsentIds(pages: AsyncIterable<Page>, ids: AbsentIds): AsyncGenerator<Page> {
   for await (const page of pages) {

@@ -3,12 +3,11 @@
 // rerun would pay a row again that has been retried under a new id.
 
 import type { AccountDeclineReason } from '@ledgerline/client';
-import type { BadLine } from '../formats/import-records.ts';
 import type { ImportClient } from '../records/import-client.ts';
 import { LOOKUPS_IN_FLIGHT_MAX } from '../records/lookup-pages.ts';
 import { ClosedPeriod } from './closed-period.ts';
 import type { RowFile } from './row-file.ts';
-import type { FileTransfer } from './transfer-rows.ts';
+import type { FileTransfer, Page } from './transfer-rows.ts';
 
 const STATUS_REASONS: readonly AccountDeclineReason[] = ['ACCOUNT_FROZEN', 'ACCOUNT_CLOSED'];
 
@@ -16,8 +15,6 @@ export interface PredictedDecline {
   readonly reason: AccountDeclineReason;
   readonly account: string | undefined;
 }
-
-type Page = readonly (FileTransfer | BadLine)[];
 
 export class PredictedDeclines {
   readonly #file: RowFile;

@@ -6,7 +6,7 @@ import { isUnused } from './predicted-declines.ts';
 import { orBadLine } from './row-check.ts';
 import type { RowFile } from './row-file.ts';
 import { RowReader } from './row-reader.ts';
-import type { FileTransfer } from './transfer-rows.ts';
+import type { Page } from './transfer-rows.ts';
 
 const AMOUNT_COLUMNS = ['amount', 'units', 'debit', 'credit'];
 /** Up to three digits, after any sign and currency. */
@@ -17,8 +17,6 @@ const DECIMALS = /^\d{1,2}\s*$/;
 /** A currency code, or the mark of a missing number. */
 const LETTERS_OF_NUMBERS = /^[A-Z]{3} (?=-?\d)|(?<=\d) [A-Z]{3}$|^(?:n\/a|N\/A|NaN|null|NULL|None)$/;
 const TEXT_NAME = /desc|memo|note|comment|narrat|text|detail|purpose|remark|message|payee/i;
-
-type Page = readonly (FileTransfer | BadLine)[];
 
 /** An amount column, and the one after it. */
 interface Pair {

@@ -46,6 +46,9 @@ export interface FileTransfer extends ValidRow {
   readonly unknownAccount: string | undefined;
 }
 
+/** Consecutive rows of a file. */
+export type Page = readonly (FileTransfer | BadLine)[];
+
 export interface RequestOptions {
   readonly type: string | undefined;
   readonly force?: boolean | undefined;
