@@ -14,9 +14,10 @@ test('a resolve whose node shuts down after its void has committed reports an un
   const partition = cluster.partition(host);
   const submission = voidOf(cluster);
   let stopped: Promise<void> | undefined;
-  // The node reads the key index after the commit, to learn whether the void records a decline.
+  // After the commit, the node looks for a decline that the void records. A false positive makes it read the index.
   const { keyIndex } = host.ports;
   const { getMany } = keyIndex;
+  keyIndex.mayContain = () => true;
   keyIndex.getMany = (number, ids) => {
     if (partition.status().appliedOffset === 1) stopped ??= cluster.stop(host);
     return getMany(number, ids);
