@@ -120,7 +120,7 @@ const PROGRAMS: Readonly<Record<string, Program>> = {
   },
   'first-service.md': { code: TUTORIAL },
   'README.md': { code: printed('README.md', 'Ledgerline.connect') },
-  "the SDK's quickstart": { code: printed('docs/node-sdk.md', 'Ledgerline.connect') },
+  "the SDK's quickstart": { code: printed('client-sdk/README.md', 'Ledgerline.connect') },
   "the SDK's seat booking": {
     code: readFileSync('build/client-sdk/examples/seat-booking.js', 'utf8'),
     setUp: (ledger) => funded({ alice: 100_00n, shop: 0n })(ledger.accounts()),

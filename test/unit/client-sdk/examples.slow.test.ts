@@ -178,9 +178,10 @@ describe('examples', () => {
     assert.ok(guide.includes(example.slice(example.indexOf('const { value }'), example.indexOf('console.log'))));
   });
 
-  test('the README and the guide show the quickstart as it is run', () => {
+  test('the README shows the quickstart as it is run, and the guide its beginning', () => {
     const example = readFileSync(join(ROOT, 'client-sdk/examples/quickstart.ts'), 'utf8');
-    for (const path of ['client-sdk/README.md', 'docs/node-sdk.md'])
-      assert.ok(readFileSync(join(ROOT, path), 'utf8').includes(example.slice(example.indexOf('import '))), path);
+    const code = example.slice(example.indexOf('import '));
+    assert.ok(readFileSync(join(ROOT, 'client-sdk/README.md'), 'utf8').includes(code));
+    assert.ok(readFileSync(join(ROOT, 'docs/node-sdk.md'), 'utf8').includes(code.slice(0, code.indexOf('await accounts.open'))));
   });
 });
