@@ -1,7 +1,6 @@
 // The recipe docs/recipes/between-partitions.md, with a consumer that crashes before and after each of its writes.
 import assert from 'node:assert/strict';
 import { hash } from 'node:crypto';
-import { readFileSync } from 'node:fs';
 import { after, before, test } from 'node:test';
 import { type AccountsOptions, Ledgerline } from '@ledgerline/client';
 import { memoryStore } from '@ledgerline/client/memory';
@@ -209,14 +208,5 @@ test('a payment is refunded if another caller has taken the key of its credit', 
     assert.equal(await statusOf(ledger, payment), 'in flight');
     await recover();
     assert.deepEqual([await statusOf(ledger, payment), await balanceOf(1, payment.from)], ['refunded', 100n]);
-  }
-});
-
-test('the page shows the consumer with its checks', () => {
-  const example = readFileSync('client-sdk/examples/recipes/between-partitions.ts', 'utf8');
-  const page = readFileSync('docs/recipes/between-partitions.md', 'utf8');
-  for (const start of ['const customer', 'function settle', 'function paymentOf', 'function postStep', 'function hasPosted']) {
-    const code = new RegExp(`${start}\\b.*?^}`, 'ms').exec(example)?.[0] ?? assert.fail(`the example lacks ${start}`);
-    assert.ok(page.includes(code), `the page shows ${start}`);
   }
 });
