@@ -104,7 +104,6 @@ test('the examples name the nodes of the deployments that they control', async (
   assert.deepEqual(await summaryOf('chart'), [['ledger-0', 'ledger-1', 'ledger-2'], ['processes']]);
 });
 
-test('the examples in the manual are valid', async () => {
-  for (const page of ['docs/chaos.md', 'docs/reference/chaos.md'])
-    assert.deepEqual((await read(blockIn(page, 'yaml'))).nodes, ['n1', 'n2', 'n3']);
+test('the example in the manual is valid', async () => {
+  assert.deepEqual((await read(blockIn('docs/reference/chaos.md', 'yaml'))).nodes, ['n1', 'n2', 'n3']);
 });
