@@ -1,10 +1,14 @@
 // `make bench-budgets`: payments without a budget, with a budget and a group, and with the same limits kept in
-// accounts, in rotating rounds. A wrong count makes it exit with 1. A missed goal does not.
+// accounts, on this build and on the last release. A wrong count makes it exit with 1. A missed goal does not.
 import assert from 'node:assert/strict';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
 import type { Accounts, Ledgerline } from '@ledgerline/client';
+import type { DevCluster } from '../../cmd/testkit/dev-cluster.ts';
 import { legacyExample } from '../support/legacy-recipes.ts';
 import { Cleanups, startCluster } from '../support/processes.ts';
+import { LAST_RELEASE, LAST_VERSION, type Released, releasedVersion } from '../support/released.ts';
 import { zoneAtNoon } from '../support/zone-at-noon.ts';
 import { markdownTable } from './markdown-table.ts';
 import { closedLoop, connect, median, whole } from './measure.ts';
@@ -22,8 +26,10 @@ const OUTSTANDING = 1_024;
 const PAYERS = Array.from({ length: OUTSTANDING }, (_, at) => at);
 const LIMIT = 10n ** 12n;
 const PAYMENT = { to: 'shop', amount: 1n };
+const ACCOUNT = { asset: 'EUR/2', min: null };
+const PROCESSES = ['client µs', 'leader µs', 'follower µs'];
 
-type Pay = (ledger: Ledgerline, key: string, payer: number) => Promise<unknown>;
+type Pay = (key: string, payer: number) => Promise<unknown>;
 
 interface Limit {
   readonly owner: string;
@@ -32,30 +38,43 @@ interface Limit {
 }
 
 /** The recipe of the last release, which keeps each limit in an account. */
-const recipe = await legacyExample<{
+interface Recipe {
   openMeters(accounts: Accounts, limits: readonly Limit[]): Promise<void>;
   payMetered(ledger: Ledgerline, payment: object): Promise<string>;
-}>('spending-limits', '0.8.0');
-const limitOf = (owner: number | string): Limit => ({ owner: String(owner), period: 'day', amount: LIMIT });
-
-const payWithMeters: Pay = async (ledger, id, payer) => {
-  const payment = { id, from: `plain:${payer}`, ...PAYMENT, at: new Date(), limits: [payer, 'group'].map(limitOf) };
-  assert.equal(await recipe.payMetered(ledger, payment), 'ok');
-};
-
-function payFrom(kind: string): Pay {
-  return (ledger, key, payer) => ledger.accounts().transfer({ key, from: `${kind}:${payer}`, ...PAYMENT });
 }
 
-async function openAccounts(ledger: Ledgerline): Promise<void> {
-  const [accounts, common, budget] = [ledger.accounts(), { asset: 'EUR/2', min: null }, { day: LIMIT, timeZone: zoneAtNoon() }];
-  await accounts.open([
-    { id: 'group', ...common, budget },
-    { id: 'shop', ...common },
-  ]);
-  await accounts.open(PAYERS.map((payer) => ({ id: `plain:${payer}`, ...common })));
-  await recipe.openMeters(accounts, [...PAYERS, 'group'].map(limitOf));
-  await accounts.open(PAYERS.map((payer) => ({ id: `card:${payer}`, ...common, budget, budgetGroups: ['group'] })));
+interface Site {
+  readonly cluster: DevCluster;
+  readonly ledger: Ledgerline;
+  readonly payWithMeters: Pay;
+}
+
+const limitOf = (owner: number | string): Limit => ({ owner: String(owner), period: 'day', amount: LIMIT });
+
+/** Starts three nodes of this build or of the last release, and opens the accounts that need no budget. */
+async function startSite(scope: Cleanups, released?: Released): Promise<Site> {
+  const cluster = await startCluster(scope, released && { program: () => released.main });
+  const ledger = await connect(cluster.url, released?.Ledgerline);
+  scope.after(() => ledger.close());
+  const sdk = released && pathToFileURL(join(released.directory, 'client.js')).href;
+  const recipe = await legacyExample<Recipe>('spending-limits', '0.8.0', sdk);
+  await ledger.accounts().open(['shop', ...PAYERS.map((payer) => `plain:${payer}`)].map((id) => ({ id, ...ACCOUNT })));
+  await recipe.openMeters(ledger.accounts(), [...PAYERS, 'group'].map(limitOf));
+  const payWithMeters: Pay = async (id, payer) => {
+    const payment = { id, from: `plain:${payer}`, ...PAYMENT, at: new Date(), limits: [payer, 'group'].map(limitOf) };
+    assert.equal(await recipe.payMetered(ledger, payment), 'ok');
+  };
+  return { cluster, ledger, payWithMeters };
+}
+
+async function openBudgets(accounts: Accounts): Promise<void> {
+  const budget = { day: LIMIT, timeZone: zoneAtNoon() };
+  await accounts.open({ id: 'group', ...ACCOUNT, budget });
+  await accounts.open(PAYERS.map((payer) => ({ id: `card:${payer}`, ...ACCOUNT, budget, budgetGroups: ['group'] })));
+}
+
+function payFrom({ ledger }: Site, kind: string): Pay {
+  return (key, payer) => ledger.accounts().transfer({ key, from: `${kind}:${payer}`, ...PAYMENT });
 }
 
 /** The CPU time so far of the client, the leader and an average follower, in microseconds. */
@@ -64,25 +83,21 @@ function cpuOf(leader: number, followers: readonly number[]): number[] {
   return [user + system, cpuMicroseconds([leader]), cpuMicroseconds(followers) / followers.length];
 }
 
-const rowOf = (name: string, pay: Pay) => ({ name, pay, rates: [] as number[], costs: [] as number[][], payments: 0 });
-const budgeted = rowOf('a budget and a group', payFrom('card'));
-const metered = rowOf('the same limits in meter accounts', payWithMeters);
-const rows = [rowOf('no limit', payFrom('plain')), budgeted, metered];
-const cleanups = new Cleanups();
-try {
-  const cluster = await startCluster(cleanups, { nodes: 3 });
-  await using ledger = await connect(cluster.url);
-  await openAccounts(ledger);
-  const pids = cluster.nodes().map(({ pid }) => pid);
+const rowOf = (name: string, site: Site, pay: Pay) => ({ name, site, pay, rates: [] as number[], costs: [] as number[][], payments: 0 });
+type Row = ReturnType<typeof rowOf>;
+
+async function measure(rows: readonly Row[]): Promise<void> {
   let keys = 0;
   // Round 0 is the warm-up. Payments get slower as the key index grows, so each row takes each position in turn.
   for (let round = 0; round <= ROUNDS; round++) {
     for (const row of [...rows.slice(round % rows.length), ...rows.slice(0, round % rows.length)]) {
+      const { cluster, ledger } = row.site;
+      const pids = cluster.nodes().map(({ pid }) => pid);
       const leaderId = (await ledger.status()).partitions[0]?.leader;
       const leader = cluster.nodes().find(({ id }) => id === leaderId)?.pid ?? assert.fail('the cluster has no leader');
       const followers = pids.filter((pid) => pid !== leader);
       const before = cpuOf(leader, followers);
-      const call = (payer: number) => row.pay(ledger, `pay-${keys++}`, payer).then(() => true);
+      const call = (payer: number) => row.pay(`pay-${keys++}`, payer).then(() => true);
       const { acknowledged, seconds } = await closedLoop({ outstanding: OUTSTANDING, seconds: SECONDS, call });
       await untilIdle(pids, SETTLE_MS_MAX);
       row.payments += acknowledged;
@@ -91,17 +106,35 @@ try {
       row.costs.push(cpuOf(leader, followers).map((after, at) => (after - (before[at] as number)) / acknowledged));
     }
   }
-  assert.equal((await ledger.accounts().get('group'))?.budgetUsed?.day, BigInt(budgeted.payments));
+}
+
+function tableOf(rows: readonly Row[], budgeted: Row): string {
+  const head = [`three nodes, ${whole(OUTSTANDING)} in flight`, 'payments/s', 'range', 'budget / row'];
+  const body = rows.map(({ name, rates, costs }) => [
+    name,
+    whole(median(rates)),
+    `${whole(Math.min(...rates))} to ${whole(Math.max(...rates))}`,
+    (median(budgeted.rates) / median(rates)).toFixed(1),
+    ...PROCESSES.map((_, at) => median(costs.map((cost) => cost[at] as number)).toFixed(1)),
+  ]);
+  return markdownTable([[...head, ...PROCESSES], ...body]);
+}
+
+const cleanups = new Cleanups();
+try {
+  const current = await startSite(cleanups);
+  const released = await startSite(cleanups, await releasedVersion(LAST_RELEASE));
+  await openBudgets(current.ledger.accounts());
+  const budgeted = rowOf('a budget and a group', current, payFrom(current, 'card'));
+  const rows = [
+    rowOf('no limit', current, payFrom(current, 'plain')),
+    budgeted,
+    rowOf('the same limits in meter accounts', current, current.payWithMeters),
+    rowOf(`meter accounts on ${LAST_VERSION}`, released, released.payWithMeters),
+  ];
+  await measure(rows);
+  assert.equal((await current.ledger.accounts().get('group'))?.budgetUsed?.day, BigInt(budgeted.payments));
+  console.log(`${machineText()}\n\n${tableOf(rows, budgeted)}`);
 } finally {
   await cleanups.run();
 }
-const PROCESSES = ['client µs', 'leader µs', 'follower µs'];
-const table = rows.map(({ name, rates, costs }) => [
-  name,
-  whole(median(rates)),
-  `${whole(Math.min(...rates))} to ${whole(Math.max(...rates))}`,
-  `${(median(rates) / median(metered.rates)).toFixed(1)}x`,
-  ...PROCESSES.map((_, at) => median(costs.map((cost) => cost[at] as number)).toFixed(1)),
-]);
-const head = [`three nodes, ${whole(OUTSTANDING)} in flight`, 'payments/s', 'range', 'relative', ...PROCESSES];
-console.log(`${machineText()}\n\n${markdownTable([head, ...table])}`);

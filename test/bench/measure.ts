@@ -194,8 +194,8 @@ export async function startWith(nodeOptions: string, options: DevClusterOptions)
 }
 
 /** Connects with a long deadline, because a new cluster must bootstrap first. */
-export function connect(url: string): Promise<Ledgerline> {
-  return Ledgerline.connect(url, { deadlineMs: DEADLINE_MS, defaultDeadlineMs: DEADLINE_MS });
+export function connect(url: string, sdk = Ledgerline): Promise<Ledgerline> {
+  return sdk.connect(url, { deadlineMs: DEADLINE_MS, defaultDeadlineMs: DEADLINE_MS });
 }
 
 /** Resolves as soon as a cluster that is starting answers a linearizable read. */
