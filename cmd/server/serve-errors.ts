@@ -89,7 +89,7 @@ export function serveError(error: unknown): unknown {
     return damage('LOST_ENTRIES', hint);
   }
   if (error instanceof MissingSnapshotError) {
-    const hint = `keep this directory. Put a snapshot of this node back into it, or ${HOW_TO_REPLACE}: the new node gets a snapshot from the others. If no node can start and the cluster has an archive, see "Recover with the archive" in docs/operating/restore.md`;
+    const hint = `keep this directory. Put a snapshot of this node back into it, or ${HOW_TO_REPLACE}: the new node gets a snapshot from the others. If no node can start and the cluster has an archive, restore it: docs/operating/restore.md#choose-the-source`;
     return damage('MISSING_SNAPSHOT', hint);
   }
   return error;
