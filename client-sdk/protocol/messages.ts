@@ -16,7 +16,7 @@ export interface WireCommitted {
   readonly kind: 'committed';
   readonly offset: number;
   readonly duplicate: boolean;
-  /** Absent if the node does not send it. The results of one entry share one object. */
+  /** Absent for a duplicate whose entry is only on disk. The results of one entry share one object. */
   readonly entry?: WireEntryRef;
   /** An encoded `AccountOutcome`. */
   readonly accountOutcome?: Uint8Array;
@@ -136,8 +136,8 @@ export interface TailBatch {
   readonly term: number;
   readonly timestamp: number;
   readonly count: number;
-  /** Chain digest of the entry, 32 bytes; nodes before 0.1.0 do not send it. */
-  readonly digest: Uint8Array | undefined;
+  /** Chain digest of the entry, 32 bytes. */
+  readonly digest: Uint8Array;
   /** `undefined` if the batch has the whole entry. */
   readonly selection: WireSelection | undefined;
   /** The encoded `AccountOutcome` of each transaction, empty if it has none. Absent if all would be empty. */

@@ -142,7 +142,7 @@ function decodeBatch(reader: WireReader): TailBatch {
     else reader.skip(fieldTag);
   }
   if (firstOffset < 1 || count < 1) throw new WireError('a batch has no first offset or no count');
-  const digest = digestBytes?.length ? digestOf(digestBytes, 'the digest of a batch') : undefined;
+  const digest = digestOf(digestBytes, 'the digest of a batch');
   const selection = selectionParts.decode(decodeSelection);
   const first = runs[0];
   const transactions = first !== undefined && runs.length === 1 ? first : Buffer.concat(runs);

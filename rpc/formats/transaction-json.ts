@@ -38,7 +38,7 @@ export function transactionJson(transaction: VisibleTransaction, { isExact = fal
   return `${JSON.stringify(transactionFields(transaction)).slice(0, -1)}${accountMembers(transaction)}${content ?? ''}}`;
 }
 
-/** The metadata of a transaction. Nodes before 0.1.0 send no `place`. */
+/** The metadata of a transaction. */
 export function transactionFields(transaction: VisibleTransaction) {
   const { partition, offset, place, index, term, timestamp, type, header, key } = transaction;
   const locks = transaction.locks?.map(({ mode, name }) => ({ mode, ...bytesMember('name', name) }));

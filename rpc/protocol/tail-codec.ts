@@ -119,7 +119,7 @@ function batchBytes(batch: TailBatch): number {
     numberField(checkUint(batch.term, 'term')) +
     numberField(checkUint(batch.timestamp, 'timestamp')) +
     numberField(checkUint32(batch.count, 'count')) +
-    (batch.digest === undefined ? 0 : bytesField(batch.digest.length)) +
+    bytesField(batch.digest.length) +
     (batch.selection === undefined ? 0 : bytesField(selectionBytes(batch.selection))) +
     (batch.outcomes === undefined ? 0 : outcomesBytes(batch.outcomes)) +
     (batch.assets === undefined ? 0 : assetsBytes(batch.assets)) +
@@ -152,7 +152,7 @@ export function encodeTailMessage(message: TailMessage): Buffer {
     writer.number(TAIL_BATCH.term, batch.term);
     writer.number(TAIL_BATCH.timestamp, batch.timestamp);
     writer.number(TAIL_BATCH.count, batch.count);
-    if (batch.digest !== undefined) writer.bytes(TAIL_BATCH.digest, batch.digest);
+    writer.bytes(TAIL_BATCH.digest, batch.digest);
     if (batch.selection !== undefined) writeSelection(writer, batch.selection);
     // Outcomes come first, because released clients assume that only transactions follow the first transaction.
     if (batch.outcomes !== undefined) for (const outcome of batch.outcomes) writer.bytes(TAIL_BATCH.accountOutcomes, outcome);

@@ -105,8 +105,6 @@ export class FakeNode {
   tailHoldMs = 0;
   /** A non-zero value simulates a diverged log: the same transactions with different chain digests. */
   history = 0;
-  /** Omits the digests from tails and receipts, as versions before 0.1.0 do. */
-  omitsDigests = false;
   /** False for versions before 0.3.0. */
   acceptsPackedLegs = true;
   /** The first offset that is still in its log, and the index up to which it has no digests. */
@@ -423,7 +421,7 @@ export class FakeNode {
   #admit(id: number, bytes: Uint8Array, log: FakeLog): WireResult | 'lost' {
     const commit = (): WireResult => log.append(bytes);
     const result = this.submitScript({ id, bytes, commit }) ?? this.#orNotLeader() ?? commit();
-    if (result === 'lost' || result.kind !== 'committed' || this.omitsDigests) return result;
+    if (result === 'lost' || result.kind !== 'committed') return result;
     const index = Math.ceil(result.offset / 3);
     return { ...result, entry: { index, digest: this.digestOf(index) } };
   }

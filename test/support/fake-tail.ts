@@ -140,7 +140,7 @@ function batchAt(
     term: 1,
     timestamp: first,
     count: transactions.length,
-    digest: node.omitsDigests ? undefined : node.digestOf(Math.ceil(first / 3)),
+    digest: node.digestOf(Math.ceil(first / 3)),
     selection: undefined,
     transactions: Buffer.concat(transactions),
   };

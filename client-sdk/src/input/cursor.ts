@@ -1,5 +1,6 @@
 // The cursor (`place`) of a transaction: its offset, and a digest that distinguishes its history from any other.
 // Programs store cursors, so the format must not change. client.proto ("Places") defines it.
+import type { WireEntryRef } from '../../protocol/messages.ts';
 import { asBuffer } from '../../protocol/wire.ts';
 import type { TailOptions } from '../api/api-tail.ts';
 import { invalid, LedgerlineError } from '../api/errors.ts';
@@ -86,8 +87,8 @@ export class CursorFormatter {
   }
 
   /** Returns `undefined` if the node did not report which entry contains the transaction. */
-  cursorAt(offset: number, entry: { readonly index: number; readonly digest: Uint8Array | undefined } | undefined): string | undefined {
-    if (entry?.digest === undefined) return undefined;
+  cursorAt(offset: number, entry: WireEntryRef | undefined): string | undefined {
+    if (entry === undefined) return undefined;
     if (entry.digest !== this.#digest) {
       this.#digest = entry.digest;
       this.#suffix = `-${entry.index}-${shortenedDigest(entry.digest)}`;

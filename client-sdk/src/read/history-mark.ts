@@ -11,23 +11,17 @@ import { divergedAt, forkOf, isInLineage, type Lineage } from './ancestry.ts';
 
 export type HistoryMark = ParsedCursor;
 
-/** The mark of the last transaction of a batch. `undefined` if the node did not send the digest. */
-export function markOf(batch: TailBatch | undefined, cluster: string, partition: number): HistoryMark | undefined {
-  if (batch?.digest === undefined) return undefined;
-  const { firstOffset, count, index, digest } = batch;
+/** The mark of the last transaction of a batch. */
+export function markOf({ firstOffset, count, index, digest }: TailBatch, cluster: string, partition: number): HistoryMark {
   return { cluster, partition, offset: firstOffset + count - 1, index, digest: shortenedDigest(digest) };
 }
 
-/**
- * Returns true if `batch`, which contains the offset of the mark, is the entry that was read before, and false if the
- * node sent no digest. Throws OTHER_HISTORY if it is a different entry.
- */
-export function isMarked(batch: TailBatch, mark: HistoryMark, cluster: Lineage): boolean {
+/** Throws OTHER_HISTORY unless `batch`, which contains the offset of the mark, is the entry that was read before. */
+export function checkMark(batch: TailBatch, mark: HistoryMark, cluster: Lineage): void {
   const isScoped = batch.scope !== undefined || isScopedMark(mark);
   if (isScoped) checkLineage(mark, cluster);
-  const isSame = isScoped || (batch.digest && hasDigest(mark, shortenedDigest(batch.digest), cluster));
-  if (batch.index !== mark.index || isSame === false) throw divergedAt(mark, cluster, 'it holds another entry at that offset');
-  return isSame === true;
+  const isSame = isScoped || hasDigest(mark, shortenedDigest(batch.digest), cluster);
+  if (batch.index !== mark.index || !isSame) throw divergedAt(mark, cluster, 'it holds another entry at that offset');
 }
 
 /**
@@ -62,7 +56,7 @@ function checkLineage(mark: HistoryMark, cluster: Lineage): void {
 }
 
 /**
- * Checks the mark with a separate call, for a node that does not send the entry. If the node no longer has the digest,
+ * Checks the mark with a separate call, for a node that has compacted the entry. If the node no longer has the digest,
  * only the ancestry is checked. Rejects with OTHER_HISTORY, or if the node does not respond.
  */
 export async function checkHistory(options: {

@@ -284,7 +284,8 @@ export class TailReader implements TailStreamEvents, Abortable {
       this.#bufferBytes += memoryOf(batch);
       this.#next = batch.firstOffset + batch.count;
     }
-    this.#mark = markOf(batches.at(-1), this.#options.context.cluster.id, this.#options.partition);
+    const last = batches.at(-1);
+    this.#mark = last && markOf(last, this.#options.context.cluster.id, this.#options.partition);
     this.#wake();
     if (this.#isComplete) {
       stream.close();
@@ -319,14 +320,6 @@ export class TailReader implements TailStreamEvents, Abortable {
     stream.close();
     this.#stream = undefined;
     this.#progress.cancelConfirmation();
-  }
-
-  /** The stream cannot verify the mark. Reconnects, checking the mark's digest with a separate call first. */
-  onMarkUnverifiable(stream: TailStream): void {
-    if (stream !== this.#stream) return;
-    this.#closeStream(stream);
-    this.#cannotVerifyMark.add(stream.connection);
-    this.#connect(stream.connection);
   }
 
   onEnd(stream: TailStream, cause: unknown): void {

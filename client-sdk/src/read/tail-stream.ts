@@ -10,7 +10,7 @@ import type { Cluster } from '../cluster/cluster.ts';
 import { type NodeConnection, TransportError, transportError } from '../cluster/connection.ts';
 import { drainStream } from '../cluster/drain-stream.ts';
 import { TICK_MS, type Ticker } from '../cluster/ticker.ts';
-import { type HistoryMark, isMarked } from './history-mark.ts';
+import { checkMark, type HistoryMark } from './history-mark.ts';
 import { type ReadRights, readRightsOf } from './read-rights.ts';
 
 /** After this long without a message (four missed heartbeats), the node is considered paused or unreachable. */
@@ -34,8 +34,6 @@ export interface TailStreamEvents {
   onMessage(stream: TailStream, appliedOffset: number): void;
   /** The node's log contains the transaction that `options.mark` identifies. Called only if there is a mark. */
   onHistory(stream: TailStream): void;
-  /** The node cannot verify the mark. No batches are delivered. */
-  onMarkUnverifiable(stream: TailStream): void;
   /** `batches` is never empty. */
   onBatches(stream: TailStream, batches: readonly ReceivedBatch[]): void;
   /** The node has had no leader for `LEADERLESS_MS`, so it may be behind without knowing it. */
@@ -205,10 +203,7 @@ export class TailStream {
     const { cluster, mark, events } = this.#options;
     const [first] = batches;
     if (mark === undefined || first === undefined) return batches;
-    if (!isMarked(first, mark, cluster)) {
-      events.onMarkUnverifiable(this);
-      return [];
-    }
+    checkMark(first, mark, cluster);
     this.isMarkVerified = true;
     events.onHistory(this);
     return first.firstOffset + first.count - 1 === mark.offset ? batches.slice(1) : batches;

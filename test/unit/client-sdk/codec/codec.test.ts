@@ -99,7 +99,7 @@ const batch = record({
   index: uint,
   term: uint,
   timestamp: uint,
-  digest: maybe(bytes(32, 32)),
+  digest: bytes(32, 32),
   transactions: fc.array(encodedTransaction, { minLength: 1, maxLength: 3 }),
 }).map(({ transactions, ...rest }): codec.TailBatch => {
   return { ...rest, count: transactions.length, selection: undefined, transactions: Buffer.concat(transactions) };
@@ -512,5 +512,7 @@ describe('codec of the streams', () => {
     assert.throws(() => codec.decodeDigestAtResponse(v1.DigestAtResponse.encode({ digest: Buffer.alloc(31) }).finish()), codec.WireError);
     assert.throws(() => codec.decodeSubmitResponse(v1.SubmitResponse.encode({ results: [{ id: 1 }] }).finish()), codec.WireError);
     assert.throws(() => codec.decodeTailMessage(v1.TailMessage.encode({ batches: [{ firstOffset: 1 }] }).finish()), codec.WireError);
+    const withoutDigest = v1.TailMessage.encode({ batches: [{ firstOffset: 1, count: 1, transactions: [{ type: 't' }] }] }).finish();
+    assert.throws(() => codec.decodeTailMessage(withoutDigest), /the digest of a batch has 0 bytes/);
   });
 });

@@ -104,16 +104,6 @@ describe('place', () => {
     assert.deepEqual(await offsets({ after: restored, to: 6 }), [6]);
   });
 
-  test('nodes before 0.1.0 return no cursors, and a cursor is validated against them with a separate call', async () => {
-    const place = await submit(4);
-    ofAll({ omitsDigests: true });
-    assert.equal(await submit(1), '');
-    assert.equal((await ledger.get(4))?.place, undefined);
-    assert.deepEqual(await offsets({ after: place, to: 5 }), [5]);
-    ofAll({ history: 9 });
-    assert.equal((await failureOf(offsets({ after: place, to: 5 }))).code, 'OTHER_HISTORY');
-  });
-
   test('if the log is compacted exactly up to the cursor, its digest is requested, and without one the cluster id decides', async () => {
     const place = await submit(3);
     const elsewhere = place.replace('c'.repeat(16), 'd'.repeat(16));

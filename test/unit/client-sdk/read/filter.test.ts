@@ -193,7 +193,6 @@ class Search {
     const random = this.#random;
     for (const node of this.#cluster.nodes.values()) {
       node.ignoresFilters = random.chance(0.3);
-      node.omitsDigests = node.ignoresFilters && random.chance(0.3);
       node.tailBatches = random.integer(1, 4);
       node.tailCut = random.chance(0.5) ? random.integer(2, 6) : undefined;
       if (random.chance(0.3)) {
