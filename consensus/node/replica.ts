@@ -172,7 +172,7 @@ export class Replica implements RunningReplica {
   receive(from: NodeId, peerMessage: PeerMessage): void {
     this.#core.guard(() => {
       if ('entries' in peerMessage) this.#receivedAppends.receive(from, peerMessage);
-      else if (peerMessage.message.kind !== 'timeout-now' || !this.resignation.declinesTransferFrom(from)) {
+      else {
         this.outbox.recordResponse(peerMessage);
         this.#core.step({ kind: 'receive', message: this.#known.checked(peerMessage) });
       }

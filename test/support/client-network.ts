@@ -7,14 +7,12 @@ import { SickNodes } from './sick-nodes.ts';
 export class ClientNetwork {
   resultOf: (from: NodeId, to: NodeId) => ProbeResult = () => 'reached';
   readonly busy = new Set<NodeId>();
-  /** Nodes that neither send nor answer probes from their next start on, like those of earlier releases. */
-  readonly withoutProbes = new Set<NodeId>();
   sent = 0;
 
   static async started(size: number, partitions = 1) {
     const network = new ClientNetwork();
     const cluster = new TestCluster(size, {}, { partitions });
-    cluster.proberOf = ({ id }) => (network.withoutProbes.has(id) ? undefined : network.#proberOf(id, cluster));
+    cluster.proberOf = ({ id }) => network.#proberOf(id, cluster);
     const nodes = await SickNodes.of(await cluster.startAll());
     return { network, nodes, cluster, leader: nodes.leader, followers: nodes.followers };
   }
@@ -26,7 +24,7 @@ export class ClientNetwork {
 
   #proberOf(from: NodeId, { time, hosts }: TestCluster): AddressProber {
     return {
-      canProbe: (node) => !this.withoutProbes.has(node),
+      canProbe: () => true,
       isPortBusy: () => this.busy.has(from),
       probe: ({ id: to }, timeoutMs) => {
         this.sent++;

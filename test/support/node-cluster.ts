@@ -80,7 +80,7 @@ export class TestCluster {
   drops: (message: PeerMessage) => boolean = () => false;
   /** Selects lanes that deliver neither messages nor pings. */
   stalls: (from: NodeId, to: NodeId, lane: keyof LaneProgress) => boolean = () => false;
-  /** Nodes that neither send nor read fitness reports, like those of earlier releases. */
+  /** Nodes whose fitness reports are lost in both directions, as if none had arrived yet. */
   readonly withoutReports = new Set<NodeId>();
   /** Called for every message that is sent. */
   onSend: (from: NodeId, message: PeerMessage) => void = () => undefined;

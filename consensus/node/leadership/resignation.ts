@@ -54,17 +54,6 @@ export class Resignation {
     return false;
   }
 
-  /**
-   * Whether to ignore a `timeout-now` from this leader. An earlier release cannot tell that this replica is unfit, and
-   * would return the leadership after every resignation. After a failed transfer, it chooses another target.
-   */
-  declinesTransferFrom(leader: NodeId): boolean {
-    const { fitness } = this.#context;
-    const isUnaware = fitness.reason === 'unreachable-address' && fitness.reports.of(leader)?.addresses === undefined;
-    if (isUnaware && consequencesOf(fitness.reasonOf(leader)).canServe) return true;
-    return this.#isCampaignDelayed && fitness.reports.of(leader) === undefined && fitness.reasonOf(leader) !== 'full-disk';
-  }
-
   #delayCampaign(isCampaignDelayed: boolean): void {
     if (isCampaignDelayed === this.#isCampaignDelayed) return;
     this.#isCampaignDelayed = isCampaignDelayed;

@@ -117,21 +117,18 @@ test('a learner can be unreachable, but one that alone is reachable makes no vot
   assert.deepEqual([nodes.reasonOf(learner), nodes.leaderChanges], [REASON, 0]);
 });
 
-test('two upgraded nodes suffice, and the unreachable one declines a transfer from an earlier release', async () => {
+test('two running nodes suffice, and a verdict that no leader renews expires', async () => {
   const { network, nodes, cluster, leader, followers } = await ClientNetwork.started(3);
-  const [old, upgraded] = followers;
-  network.withoutProbes.add(old.id);
-  await cluster.stop(old);
-  await cluster.start(old);
+  const [stopped, running] = followers;
+  await cluster.stop(stopped);
   network.block(leader);
   await cluster.time.pass(RESIGNED_MS);
-  assert.equal(nodes.leaderOf()?.id, upgraded.id);
-  await cluster.resolved(cluster.partition(upgraded).transferLeadership(old.id));
-  cluster.withoutReports.add(old.id);
+  assert.equal(nodes.leaderOf()?.id, running.id);
+  cluster.withoutReports.add(running.id);
   await cluster.time.pass(10_000);
-  assert.equal((await cluster.resolved(cluster.partition(old).transferLeadership(leader.id))).kind, 'not-taken');
+  assert.equal(nodes.reasonOf(leader), REASON);
   await cluster.time.pass(51_000);
-  assert.equal(nodes.reasonOf(leader), undefined, 'a verdict that no leader renews expires');
+  assert.equal(nodes.reasonOf(leader), undefined);
 });
 
 test('the balancer does not choose a restarted node before its address has been probed', async () => {

@@ -243,13 +243,3 @@ for (const areAllHung of [false, true]) {
     assert.equal(nodes.leaderChanges, areAllHung ? 0 : 1);
   });
 }
-
-test('an unfit node declines the leadership from a node that cannot read its reports', async () => {
-  const nodes = await SickNodes.started(3);
-  const { cluster, leader, followers } = nodes;
-  cluster.withoutReports.add(leader.id);
-  loadKeys(nodes, followers[0]);
-  await nodes.write(600);
-  assert.equal((await cluster.resolved(cluster.partition(leader).transferLeadership(followers[0].id))).kind, 'not-taken');
-  assert.equal(nodes.leaderChanges, 0);
-});
