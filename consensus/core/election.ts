@@ -80,7 +80,7 @@ export function setHeldBack(context: StepContext, isHeldBack: boolean): void {
 /**
  * Replies whether this node would grant the vote. The reply is not binding, and changes neither term nor vote. A node
  * that is still writing its term or vote refuses, because a new election would cancel the one that waits for it. Its
- * own candidate gets the pre-vote after the vote, because an earlier release ignores a vote that arrives this late.
+ * own candidate gets the pre-vote only after the vote, with which it may still win the earlier election.
  */
 export function handlePreVoteRequest(context: StepContext, message: PreVoteRequest): void {
   const { config, state, effects } = context;

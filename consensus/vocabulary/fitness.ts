@@ -118,6 +118,6 @@ export interface FitnessReport extends StorageTimes, BrokenLinks {
   readonly appliedIndex: number;
   readonly keys?: KeyReport;
   readonly addresses?: AddressReport;
-  /** `run` changes with each start of the sender, and `sequence` increases during it. Earlier releases omit it. */
+  /** `run` changes with each start of the sender, and `sequence` increases during it. Every sent report has it. */
   readonly order?: { readonly run: number; readonly sequence: number };
 }

@@ -266,8 +266,7 @@ export const PEER_HELLO_TIMEOUT_MS = 2_000;
 export const PEER_PING_MS = 400;
 /**
  * Ping intervals without a received byte after which a replacement stream is dialed (1.2 s), and after which the stream
- * is closed even without a replacement (4 s). The first limit exceeds the 1 s keepalive interval of earlier versions,
- * and leaves time for an election within 3 s.
+ * is closed even without a replacement (4 s). The first limit leaves time for an election within 3 s.
  */
 export const PEER_STALLED_PINGS = 3;
 export const PEER_DEAD_PINGS = 10;

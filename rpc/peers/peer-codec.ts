@@ -274,7 +274,7 @@ function wireKindOf(message: Exclude<Message, { readonly kind: 'append' | 'appen
   }
 }
 
-/** Earlier versions omit the field. */
+/** The flag is absent unless it is set, both on the wire and in a decoded heartbeat. */
 function quietFlagOf({ isQuiet }: { readonly isQuiet?: boolean }): { readonly isQuiet?: true } {
   return isQuiet === true ? { isQuiet } : {};
 }

@@ -66,7 +66,7 @@ export interface OwnMembership {
 export interface PeerHello extends Sender, OwnMembership, ProtocolRange {
   readonly cluster: string;
   readonly to: NodeId;
-  /** The software version. Nodes before 0.1.0 do not report it. */
+  /** The software version. A peer that reports none, or a malformed one, is refused. */
   readonly version?: string;
 }
 

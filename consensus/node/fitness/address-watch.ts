@@ -8,7 +8,7 @@ import type { NodeId } from '../../vocabulary/types.ts';
 import { AddressProbes, type AddressProbesOptions, PROBE_INTERVAL_MS } from './address-probes.ts';
 import { EXPIRY_TIMEOUTS } from './peer-reports.ts';
 
-/** How long the verdict holds while no leader can renew it: during elections, or under an earlier release. */
+/** How long the verdict holds while no leader can renew it, as during elections. */
 const VERDICT_MS = 60_000;
 
 export interface AddressWatchOptions extends AddressProbesOptions {

@@ -62,7 +62,7 @@ export class KeyCopies {
     if (snapshot.index > (this.#offers.get(follower)?.index ?? 0)) this.#offers.set(follower, snapshot);
   }
 
-  /** Even the newest report cannot show the gap of a pending installation, and earlier releases number no reports. */
+  /** Even the newest report cannot show the gap of a pending installation. */
   isReportBeforeOffer(follower: NodeId): boolean {
     const [offer, report] = [this.#offers.get(follower), this.#reports.of(follower)];
     if (offer === undefined || report?.keys === undefined) return false;

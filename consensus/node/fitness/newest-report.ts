@@ -3,7 +3,7 @@
 import type { FitnessReport } from '../../vocabulary/fitness.ts';
 
 export class NewestReport {
-  /** A peer of an earlier release has no report. */
+  /** `undefined` until the first report arrives. */
   report: FitnessReport | undefined;
   readonly #expiryMs: number;
   /** The run that may not clear the missing keys of `report` yet, and when its first and latest reports arrived. */

@@ -22,7 +22,7 @@ export class PeerReports {
   #appendsOnlyMs: number | undefined;
   #appendTerm = 0;
   readonly #timeoutMs: number;
-  /** A peer of an earlier release has no report. */
+  /** A peer has no report if only acknowledgements without one have arrived from it. */
   readonly #peers = new Map<NodeId, { report: FitnessReport | undefined; ageMs: number }>();
   /** It does not expire, because a message can be delayed for any time. */
   readonly #newest = new Map<NodeId, NewestReport>();

@@ -214,7 +214,7 @@ export class ReplicaFitness {
     if (reason === 'lagging') return report === undefined || report.appliedIndex >= this.#lag.goalIndex;
     if (reason === 'unreachable-address') return this.#options.addresses?.isReached(node) === true;
     if (reason === 'slow-disk') return report !== undefined && this.#storage.writesSlowerThan(report);
-    // An earlier release does not report whether it reaches the archive.
+    // Only a report shows that the peer reaches the archive.
     if (reason === 'unreachable-archive') return report !== undefined;
     return true;
   }

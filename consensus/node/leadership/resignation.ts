@@ -83,7 +83,7 @@ export class Resignation {
     const { fitness } = this.#context;
     const { raft } = this.#core;
     const { persistedIndex, lastIndex } = raft.status();
-    // An earlier release does not report a stalled disk, so only its acknowledgements show that it has none.
+    // Without a report from a follower, only its acknowledgements show that its disk has not stalled too.
     const isProven = ({ id, matchIndex }: FollowerProgress) =>
       fitness.reason !== 'stalled-disk' || fitness.reports.of(id) !== undefined || matchIndex >= Math.min(persistedIndex + 1, lastIndex);
     return raft

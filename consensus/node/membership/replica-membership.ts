@@ -70,7 +70,7 @@ export class ReplicaMembership implements MembershipStatus {
 
   /** A follower that needs a snapshot is about to have a gap. */
   lacksKeys(node: NodeId): boolean {
-    // This is the only sign of a replay on an earlier release, or before cluster format 5.
+    // This is the only sign of a replay on a node without a `KeyReport`, as before cluster format 5.
     if (node !== this.#id && this.#fitness.reasonOf(node) === 'lagging') return true;
     const keys = this.#fitness.keys.of(node);
     if (keys === undefined) return false;

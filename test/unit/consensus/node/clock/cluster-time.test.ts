@@ -95,10 +95,9 @@ test('with two of three nodes up, the clock that is ahead sets no timestamp, alt
   await cluster.close();
 });
 
-test('the leader uses its own clock if its peers run an earlier version that reports none', async () => {
+test('the leader uses its own clock while it has no readings from its peers', async () => {
   const cluster = new TestCluster(3);
   cluster.host(1).clockMs = DAY;
-  // An earlier version neither reads nor sends the clock fields.
   cluster.onSend = (_, message: PeerMessage) => {
     if ('clock' in message) Object.assign(message, { clock: undefined });
   };

@@ -23,12 +23,6 @@ function messagesOf(run: number, { isFull = false } = {}) {
   return { before: next(false), gap: next(true), after: next(false) };
 }
 
-function unnumbered(message: PeerMessage): PeerMessage {
-  assert.ok('fitness' in message && message.fitness !== undefined);
-  const { order: _, ...fitness } = message.fitness;
-  return { ...message, fitness };
-}
-
 /** Whether a leader that has offered no snapshot sees a gap after these messages and pauses. */
 function seesGap(...steps: readonly (PeerMessage | number)[]): boolean | undefined {
   const leader = fitnessOf();
@@ -55,18 +49,13 @@ test('a gap is reported at once, although a full disk hides its reason', () => {
 
 test('another run can report a gap at once, but clears one only if it alone keeps reporting', () => {
   const { gap } = messagesOf(7);
-  for (const other of [messagesOf(6).after, messagesOf(8).before, unnumbered(messagesOf(7).after)]) {
+  for (const other of [messagesOf(6).after, messagesOf(8).before]) {
     assert.equal(seesGap(other, gap), true);
     assert.equal(seesGap(gap, other, EXPIRY_MS, other), true);
     assert.equal(seesGap(gap, other, EXPIRY_MS + 1, other), true);
     assert.equal(seesGap(gap, other, EXPIRY_MS, gap, other, 1, other), true);
     assert.equal(seesGap(gap, other, EXPIRY_MS, other, 1, other), false);
   }
-});
-
-test('the reports of an earlier release count in the order of their arrival', () => {
-  const { gap, after } = messagesOf(7);
-  assert.deepEqual([seesGap(...[after, gap].map(unnumbered)), seesGap(...[gap, after].map(unnumbered))], [true, false]);
 });
 
 test('the delayed end of a gap in an earlier run does not hide the gap of the current one', () => {

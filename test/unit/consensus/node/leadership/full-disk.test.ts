@@ -142,15 +142,15 @@ test('a full node that alone has all committed entries leads, and transfers lead
   await cluster.close();
 });
 
-test('nodes of earlier versions, which do not report their disks, count as having free space', async () => {
+test('followers whose reports of a full disk have not arrived count as having free space', async () => {
   const { cluster, leader, followers } = await started();
   const { node } = leader;
   assert.ok(node !== undefined);
   const receive = node.receive.bind(node);
   node.receive = (from, message) => {
     if ('entries' in message) return receive(from, message);
-    const { isFull: _, ...earlier } = message;
-    receive(from, earlier);
+    const { isFull: _, ...unmarked } = message;
+    receive(from, unmarked);
   };
   await fill(cluster, ...followers);
   const answers: SubmitResult[] = [];

@@ -19,11 +19,10 @@ interface Replacement {
   readonly prepare?: (cluster: TestCluster) => void;
 }
 
-/** The reports of 0.7.0 show a replay only by their reason. */
-const asEarlierRelease = ({ keys, ...report }: FitnessReport): FitnessReport => ({
+/** Without a `KeyReport`, a report shows a replay only by its reason. */
+const withoutKeyReport = ({ keys, ...report }: FitnessReport): FitnessReport => ({
   ...report,
   reason: report.reason ?? (keys?.isMissing ? 'lagging' : undefined),
-  ...(keys && { keys: { ...keys, isMissing: false } }),
 });
 
 /** Holds back the application of entries, as a long log does. Returns the function that lets it continue. */
@@ -100,11 +99,11 @@ test('the successor of a running voter votes only once it has applied the log', 
   await cluster.time.until(isVoter);
 });
 
-for (const [release, reported] of [
-  ['this release', undefined],
-  ['an earlier release', asEarlierRelease],
+for (const [kind, reported] of [
+  ['with a key report', undefined],
+  ['without a key report', withoutKeyReport],
 ] as const)
-  test(`no further voter leaves until a successor of ${release} has applied the log`, async (t) => {
+  test(`no further voter leaves until a successor ${kind} has applied the log`, async (t) => {
     const { cluster, other, change, finishReplay, isVoter } = await replaced(t, { isDead: true, ...(reported && { reported }) });
     assert.equal(isVoter(), true);
     const remove = () => change({ kind: 'remove', id: other.id, force: false });
@@ -114,7 +113,7 @@ for (const [release, reported] of [
     assert.equal((await remove()).kind, 'members-changed');
   });
 
-test('a successor reports its replay as missing keys, which leaders and commands of earlier releases understand', async (t) => {
+test('a successor reports its replay as missing keys', async (t) => {
   const { cluster, successor, sent, finishReplay } = await replaced(t, { isDead: true });
   const reported = () => [sent.at(-1)?.keys?.isMissing, cluster.partition(successor).status().unfit?.missingKeys !== undefined];
   assert.deepEqual(reported(), [true, true]);
