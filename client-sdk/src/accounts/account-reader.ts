@@ -275,8 +275,7 @@ export class AccountReader {
       const page: Answered<'balances'> = await queryAccounts(this.#context, { query, kind: 'balances', node }, call);
       const { offset, balances: found } = page.answer;
       if (found.length === 0 && rest.length > 0) throw unexpectedAnswer();
-      // Nodes before version 0.3.0 do not report `final`.
-      final ??= page.answer.final || past.asOf?.kind === 'offset';
+      final ??= page.answer.final;
       for (const [at, one] of found.entries()) {
         const id = textOfBytes(rest[at] ?? '');
         balances.push(one && withJson({ id, asset: textOfBytes(one.asset), balance: one.balance, offset, final }));

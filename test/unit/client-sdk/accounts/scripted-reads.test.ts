@@ -59,12 +59,6 @@ describe('account reads', () => {
     assert.deepEqual(queries.at(-1), { kind: 'past', asOf: { kind: 'offset', offset: 7 }, effectiveBefore: 5, report });
   });
 
-  test('a balance at an offset is final, even if the node does not report that', async () => {
-    cluster.node('n1').accountReadScript = () => ({ kind: 'balances', offset: 7, balances: [{ asset: 'E', balance: 1n }], final: false });
-    assert.equal((await accounts.get('a', { asOf: 7 }))?.final, true);
-    assert.equal((await accounts.get('a', { asOf: new Date(7) }))?.final, false);
-  });
-
   test('a search continues after an empty page', async () => {
     const ranges: unknown[] = [];
     cluster.node('n1').accountReadScript = (query) => {

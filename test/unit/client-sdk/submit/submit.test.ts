@@ -226,7 +226,7 @@ describe('submit', () => {
     assert.ok(error.attempts <= 2, `${error.attempts} attempts`);
   });
 
-  test('the error lists the nodes with full disks if the leader reports them', async () => {
+  test('the error lists the nodes with full disks', async () => {
     const detail = 'the disks of n1, n2 are full, n3 has room';
     cluster.node('n1').submitScript = () => refused('NO_SPACE', 'none', { detail });
     const first = failureOf(ledger.submit(PAYMENT, { deadlineMs: 800 }));
