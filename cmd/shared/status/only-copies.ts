@@ -64,8 +64,7 @@ function mayHaveOnlyCopy(nodes: readonly NodeStatus[], id: string): boolean {
   if (!isStranded && (others.length === 0 || hasArchive(nodes))) return false;
   // Nodes with the same limit compact at different times, which does not matter.
   const isLimited = leaving.retention !== undefined && leaving.retention.keep !== 'everything';
-  if (isLimited && others.some((other) => other.retention !== undefined) && !others.some((other) => keepsMore(leaving, other)))
-    return false;
+  if (isLimited && others.length > 0 && !others.some((other) => keepsMore(leaving, other))) return false;
   return others.every((other) => startsEarlier(leaving, other));
 }
 
@@ -73,11 +72,10 @@ function isArchivedBeyond({ storage }: NodeStatus, offset = Number.POSITIVE_INFI
   return (storage?.archive?.offset ?? 0) > offset;
 }
 
+/** False if one of the two does not respond. */
 function keepsMore(node: NodeStatus, peer: NodeStatus): boolean {
   const [own, other] = [node.retention, peer.retention];
-  if (own === undefined || own.keep === 'snapshot' || other?.keep === 'everything') return false;
-  // An earlier release does not report its retention.
-  if (other === undefined) return own.keep === 'everything' && startsEarlier(node, peer);
+  if (own === undefined || other === undefined || own.keep === 'snapshot' || other.keep === 'everything') return false;
   if (own.keep === 'everything' || other.keep === 'snapshot') return true;
   return own.keep === other.keep ? own.limit > other.limit : startsEarlier(node, peer);
 }

@@ -18,7 +18,7 @@ test('a longer retention is reported before anything is compacted, unless there 
   const longer = (...nodes: object[]) => longerRetentions(statusOf(...nodes)).map(({ id, peers }) => `${id} > ${peers}`);
   assert.deepEqual(longer(node('bytes', 1, 1000), node('snapshot', 1), WHOLE), ['n1 > n2', 'n3 > n1,n2']);
   assert.deepEqual(longer(SHORT, node('bytes', 50, 1001), node('age', 49, 5)), ['n2 > n1', 'n3 > n1,n2']);
-  assert.deepEqual(longer({ storage: { firstIndex: 50 } }, { storage: { firstIndex: 1 } }, WHOLE), ['n3 > n1']);
+  assert.deepEqual(longer({}, WHOLE), []);
   assert.deepEqual(longer(SHORT, node('bytes', 40, 1000), {}), []);
   assert.deepEqual(longer(ARCHIVED, WHOLE), []);
 });
