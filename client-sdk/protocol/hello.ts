@@ -28,7 +28,7 @@ export interface ServerHello {
   readonly node: string;
   readonly incarnation: string;
   readonly protocol: number;
-  /** The software version of the node. Nodes before 0.1.0 do not send it. */
+  /** The software version of the node. The SDK refuses a node that sends none, or a malformed one. */
   readonly version?: string;
 }
 

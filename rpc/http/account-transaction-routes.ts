@@ -68,7 +68,7 @@ export const ACCOUNT_TRANSACTION_ROUTES: readonly Route[] = [
     hints: { COMPACTED: 'the retained log begins at `offset`: pass it as `since`, or restore a backup to search the earlier history' },
     handle: async (ledger, call) => {
       const { tag, cursor, limit, partition = partitionOfPlace(cursor), ...range } = call.query;
-      // An earlier node does not report the end of a search. The position is then that of the last item, or the start.
+      // A node reports no end that is only in the archive. The position is then that of the last item, or the start.
       let place = cursor;
       const onEnd = (end: string): void => {
         place = end;

@@ -105,7 +105,7 @@ export class FakeNode {
   tailHoldMs = 0;
   /** A non-zero value simulates a diverged log: the same transactions with different chain digests. */
   history = 0;
-  /** False for versions before 0.3.0. */
+  /** False simulates a proxy that drops `accepts_runs`, and would drop packed legs. */
   acceptsPackedLegs = true;
   /** The first offset that is still in its log, and the index up to which it has no digests. */
   firstOffset = 1;
@@ -116,7 +116,7 @@ export class FakeNode {
    * The number of batches in a tail message. More than one simulates a node that reads past the last requested offset.
    */
   tailBatches = 1;
-  /** Tails ignore the reader's filter, as nodes of earlier versions do. */
+  /** Tails ignore the reader's filter, as if a proxy had dropped it. */
   ignoresFilters = false;
   /** Transforms each batch that a tail sends. */
   tailScript: ((batch: TailBatch) => TailBatch) | undefined;

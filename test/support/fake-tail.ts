@@ -48,7 +48,7 @@ export function serveTail(node: FakeNode, call: ServerWritableStream<Buffer, Buf
     refuse(call, { code: 'VERSION_SKEW' });
     return;
   }
-  // Like a node before 0.3.0, it sends the data anyway.
+  // It sends the data anyway, as if a proxy had dropped the field.
   if (omitData) node.tailsWithoutData++;
   if (isRefused(node, call, fromOffset)) return;
   const selection = filter === undefined || node.ignoresFilters ? undefined : new TailSelection(filter, toOffset);

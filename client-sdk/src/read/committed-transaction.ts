@@ -47,7 +47,7 @@ export function committedRange(reader: WireReader, where: TransactionPosition, o
   return withOutcome(withoutOutcome(reader, where), where, outcome);
 }
 
-/** Like `committedRange`, for a tail with `data: false`. It discards the content that an earlier node sends. */
+/** Like `committedRange`, for a tail with `data: false`. Reading the content of the result throws. */
 export function committedWithoutData(reader: WireReader, where: TransactionPosition, outcome?: Uint8Array): CommittedTransaction {
   return withOutcome(withoutData(withoutOutcome(reader, where)), where, outcome);
 }

@@ -1,5 +1,5 @@
 // Decodes the batches of one partition into pages of transactions, and applies the tail's filter and `data: false`.
-// Nodes apply them too, but those of an earlier version send everything.
+// Nodes apply them too, but a proxy that re-encodes the request drops the conditions that its schema lacks.
 
 import { decodeAnnotations } from '../../protocol/account-annotations.ts';
 import { withJson } from '../../protocol/account-json.ts';

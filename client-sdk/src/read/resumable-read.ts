@@ -183,8 +183,7 @@ class MessageStream {
 
   /**
    * Returns a flow-control window that holds one second of this stream's data, if it ran long enough to measure that.
-   * Nodes of earlier versions close a connection whose ping queues behind data for 4 s, and a smaller window prevents
-   * that.
+   * A node or a proxy closes a connection whose ping queues behind data for too long. A smaller window prevents that.
    */
   windowForRetry(): number | undefined {
     const elapsedMs = performance.now() - this.#openedAt;

@@ -44,7 +44,7 @@ export class StoredReads {
       const found = key && (await this.#sources.byKey(key, remaining(isScoped ? 1 : 0.25)));
       if (found !== undefined) return found;
     } catch (error) {
-      // Earlier nodes and cluster formats cannot read by key, and a hung node delays that error.
+      // The read by key fails in an earlier cluster format, or on a hung node. The log has the transaction too.
       if (isScoped) throw error;
     }
     return this.#sources.byOffset(offset, remaining());

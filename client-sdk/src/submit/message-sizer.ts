@@ -10,7 +10,7 @@ import type { SubmitSender } from './submit-sender.ts';
  */
 const FAST_ITEMS_PER_MS = 5;
 const LARGE_MESSAGE_DEADLINE_MS_MIN = 5_000;
-/** A sequence may first be sent to a node of any version. */
+/** A sequence is built before its stream is known, so it keeps to the limit of every protocol version. */
 const LARGE_ITEMS = messageTransactionsMax(PROTOCOL_MIN);
 /** Messages of twice that size, and a large first message, need twice the deadline. */
 const LARGEST_MESSAGE_DEADLINE_MS_MIN = 2 * LARGE_MESSAGE_DEADLINE_MS_MIN;

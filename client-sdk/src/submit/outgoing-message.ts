@@ -91,7 +91,7 @@ export class OutgoingMessage implements SubmitMessage, TransactionHolder {
     const traces: WireTraceContext[] = [];
     for (const { sentId, traceparent } of this.calls) if (traceparent !== undefined) traces.push({ id: sentId, traceparent });
     if (!acceptsPackedLegs && this.calls.some((call) => call.hasOperations)) {
-      // The calls keep their packed form, because a retry may go to a node of another version.
+      // A proxy on this stream would drop packed legs. The calls keep that form, because a retry may take another path.
       const transactions = this.calls.map((call) => unpackTransaction(call.bytes));
       return encodeSubmitRequest({ hello: undefined, partition, firstId, transactions, traces });
     }

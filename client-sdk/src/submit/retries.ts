@@ -39,8 +39,8 @@ export interface ResultChecks {
 export interface RetryCalls {
   readonly payloads: Payloads;
   get(offset: number, options: ReadOptions): Promise<CommittedTransaction | undefined>;
-  /** Earlier nodes refuse `get` for a scoped caller, so it reads its own transactions with `transaction`. */
   isScoped(): boolean;
+  /** Rejects if the caller is scoped, and the key belongs to another caller. */
   transaction(key: KeyInput, options: KeyReadOptions): Promise<StoredTransaction | undefined>;
   /** Reads the transaction at `offset`, which holds `key`. */
   readStored(key: KeyInput | undefined, offset: number, options: KeyReadOptions): Promise<StoredTransaction | undefined>;

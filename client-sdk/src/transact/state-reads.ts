@@ -10,7 +10,10 @@ export interface StateRead extends KeysRead<Uint8Array> {
 }
 
 export interface CheckedValues extends StateValues {
-  /** No transaction after this offset has written one of the `checkedKeys`. Earlier releases do not report it. */
+  /**
+   * No transaction after this offset has written one of the `checkedKeys`. A node omits it while its stored state is
+   * ahead of its ledger, after a restart.
+   */
   readonly lastWrite?: number;
 }
 

@@ -6,7 +6,7 @@ import { bytesAmount } from '../../shared/units.ts';
 import { type Finding, fail, ok, warn } from './finding.ts';
 import type { Cluster, Machine } from './subjects.ts';
 
-/** Never reports `OK`, because earlier releases do not report their usage. */
+/** Reports only problems, and never `OK`. */
 export function accountMemoryFindings({ status }: Pick<Cluster, 'status'>): readonly Finding[] {
   return accountMemoryWarnings(status).map(({ message, refused }) => (refused === 'holds' ? fail : warn)(message, ACCOUNT_MEMORY_REMEDY));
 }

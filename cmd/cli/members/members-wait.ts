@@ -30,7 +30,7 @@ export interface ConvergenceTarget {
   readonly intended: IntendedSet;
   /** The id and incarnation of a removed member. The wait continues while it is still listed. */
   readonly gone?: { readonly id: string; readonly incarnation: string | undefined } | undefined;
-  /** The member that must also be able to serve. A leader of an earlier release promotes it regardless. */
+  /** The member that must also be able to serve. The successor of a dead voter is promoted before it can. */
   readonly incoming?: string | undefined;
   /** The deadline, on the `performance.now()` clock. */
   readonly end: number;

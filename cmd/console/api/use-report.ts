@@ -28,7 +28,7 @@ export async function readReport<T>(
   onProgress?: (progress: ReportRun['progress']) => void,
 ): Promise<T> {
   const response = await request(path, signal, { Accept: 'text/event-stream' });
-  // Behind a load balancer, a gateway of an earlier release may respond.
+  // The gateway sends plain JSON if a proxy has changed or removed the Accept header.
   if (response.body === null || !response.headers.get('content-type')?.startsWith('text/event-stream')) return response.json();
   const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
   let rest = '';

@@ -43,7 +43,7 @@ export const EMPTY_HISTORY: History = { at: 0, runs: [], outages: [], responding
 
 export interface Poll {
   readonly activity: ClusterActivity;
-  /** The nodes that the status reports as unreachable. Nodes of earlier versions have no activity, but are running. */
+  /** The nodes that the status reports as unreachable. They may have responded to no poll so far. */
   readonly unreachable: readonly string[];
   readonly sentAt: number;
   readonly receivedAt: number;

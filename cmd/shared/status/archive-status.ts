@@ -77,7 +77,7 @@ function failures({ partitions }: ClusterStatus, topic: 'archive-failing' | 'arc
   return [...nodesByText].map(([text, ids]) => ({ topic, message: `${ids.join(', ')}: ${text}` }));
 }
 
-/** Only a leader reports an unrestorable archive as a failure, and one of version 0.2.0 does not. */
+/** Only a leader reports an unrestorable archive as a failure, and the status may have no report from it. */
 function unreportedShortfalls({ partitions }: ClusterStatus): string[] {
   return partitions.flatMap(({ partition, nodes }) => {
     const report = restorabilityOf(nodes, archiveProgressOf(nodes)?.url);

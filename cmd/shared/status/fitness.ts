@@ -92,7 +92,7 @@ interface NodeProblem extends FitnessProblem {
 function ownProblem({ id, unfit, storage }: NodeStatus, { clocks }: ClusterStatus): NodeProblem[] {
   // The message about an unreachable node includes its reason.
   if (!isLasting(unfit) || storage === undefined) return [];
-  // These two have messages with the free space and the skew, which also work for earlier releases.
+  // These two have messages with the free space and the skew.
   if (storage?.isFull || (unfit.reason === 'wrong-clock' && clocks?.differences.some(({ node }) => node === id))) return [];
   if (unfit.reason === 'unreachable-archive' && storage?.archive?.failure !== undefined) return [];
   return [{ ...unfit, message: `${id} ${unfitText(unfit)}`, remedy: unfitRemedy(unfit) }];

@@ -1,4 +1,4 @@
-// A filtered tail delivers exactly the matching transactions, including from nodes without filter support, across
+// A filtered tail delivers exactly the matching transactions, including if a proxy drops the filter, across
 // failovers, and during compaction.
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
@@ -75,7 +75,7 @@ describe('a tail with a filter', () => {
     );
   });
 
-  test('delivers transactions that meet all conditions, whether or not the nodes support filters', async () => {
+  test('delivers transactions that meet all conditions, whether or not the nodes receive the filter', async () => {
     write({ type: 'a', header: 7 }, { type: 'b', header: 7 }, {}, {}, { type: 'a', locks: [lock('x/1')] });
     write({ locks: [lock('x/1', 'read'), lock('y')] }, { locks: [lock('y', 'read'), lock('x/2', 'append')] }, { header: 2 ** 32 - 1 });
     const cases: [TailFilter, number[]][] = [

@@ -45,24 +45,24 @@ describe('a retry after a failover', () => {
     return received;
   }
 
-  for (const [earlier, current] of [
+  for (const [proxied, direct] of [
     ['n2', 'n1'],
     ['n1', 'n2'],
   ] as const) {
-    test(`has the form that its node accepts, if ${earlier} runs an earlier version`, async () => {
-      cluster.node(earlier).acceptsPackedLegs = false;
+    test(`has the form that its node accepts, if ${proxied} is behind a proxy that drops packed legs`, async () => {
+      cluster.node(proxied).acceptsPackedLegs = false;
       const received = failOver();
       await Promise.all(TRANSFERS.map((transfer) => ledger.accounts().transfer(transfer)));
       assert.deepEqual(
-        received[current].map(isPacked),
+        received[direct].map(isPacked),
         TRANSFERS.map((_, at) => at < PACKED.length),
       );
-      assert.deepEqual(received[earlier].filter(isPacked), []);
-      assert.deepEqual(received[earlier].map(identityOf), received[current].map(identityOf));
+      assert.deepEqual(received[proxied].filter(isPacked), []);
+      assert.deepEqual(received[proxied].map(identityOf), received[direct].map(identityOf));
     });
 
-    test(`keeps the order of a list, if ${earlier} runs an earlier version`, async () => {
-      cluster.node(earlier).acceptsPackedLegs = false;
+    test(`keeps the order of a list, if ${proxied} is behind a proxy that drops packed legs`, async () => {
+      cluster.node(proxied).acceptsPackedLegs = false;
       const received = failOver();
       const list = [1n, 10n ** 15n, 3n].map((amount) => ({ ...PAY, key: `k${amount}`, amount }));
       const results = await ledger.accounts().transferMany(list, { receipts: false });
@@ -70,9 +70,9 @@ describe('a retry after a failover', () => {
         results,
         [1, 2, 3].map((offset) => ({ ok: true, offset, duplicate: true })),
       );
-      assert.deepEqual(received[current].map(isPacked), [true, false, true]);
-      assert.deepEqual(received[earlier].filter(isPacked), []);
-      assert.deepEqual(received[earlier].map(identityOf), received[current].map(identityOf));
+      assert.deepEqual(received[direct].map(isPacked), [true, false, true]);
+      assert.deepEqual(received[proxied].filter(isPacked), []);
+      assert.deepEqual(received[proxied].map(identityOf), received[direct].map(identityOf));
     });
   }
 });

@@ -39,7 +39,7 @@ test('an empty log and a search in reverse order have no position', async () => 
   assert.equal((await poll(`tag=order:2&newestFirst=true&cursor=${place}`)).place, undefined);
 });
 
-test('if the node reports no end, as an earlier release does, the position is that of the last item or the cursor', async (t) => {
+test('if the node reports no end, as for an archived offset, the position is that of the last item or the cursor', async (t) => {
   t.mock.method(TransactionSearch.prototype, 'positionOf', async () => undefined);
   const place = await pay('early', '3');
   await pay('other-3', 'other');

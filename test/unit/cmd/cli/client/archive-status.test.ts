@@ -83,13 +83,13 @@ test('an unrestorable archive is not reported as a failure to upload, and hides 
   ]);
 });
 
-test('an unrestorable archive needs attention although the leader has version 0.2.0', () => {
-  const released = { restorableOffset: undefined };
-  assert.deepEqual(warningsOf(statusOf([released, { restorableOffset: 0 }])), [
+test('an unrestorable archive needs attention although only a follower reports its reach', () => {
+  const silent = { restorableOffset: undefined };
+  assert.deepEqual(warningsOf(statusOf([silent, { restorableOffset: 0 }])), [
     'the archive cannot restore all history in partition 1: a restore reaches only offset 0. If this persists, run ledgerline snapshot now',
   ]);
-  assert.deepEqual(warningsOf(statusOf([released, { offset: 90, restorableOffset: 90 }])), []);
-  assert.deepEqual(results(statusOf([released, released])), ['OK']);
+  assert.deepEqual(warningsOf(statusOf([silent, { offset: 90, restorableOffset: 90 }])), []);
+  assert.deepEqual(results(statusOf([silent, silent])), ['OK']);
 });
 
 test('a lag above 30 seconds needs attention, even if a node with nothing to archive reports none', () => {
