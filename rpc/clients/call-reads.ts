@@ -41,7 +41,7 @@ export interface CallReads {
   holdReply(reply: Uint8Array): void;
 }
 
-export class ReadQueues {
+export class ReadBudgets {
   readonly #budgets = { short: new ReadBudget(), large: new ReadBudget(), report: new ReadBudget(), lookup: new ReadBudget() };
   readonly #stalled = new StalledReads();
 

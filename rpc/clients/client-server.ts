@@ -32,7 +32,7 @@ import { lookUp, openAccountScan, readAccounts, resolve } from './account-calls.
 import { AccountGuard, type LimitsRole } from './account-guard.ts';
 import { auditCalls } from './audited-calls.ts';
 import { CallFailure, failureOf, statusOf } from './call-failure.ts';
-import { type CallReads, type ReadingCall, ReadQueues } from './call-reads.ts';
+import { type CallReads, ReadBudgets, type ReadingCall } from './call-reads.ts';
 import { CallRights } from './call-rights.ts';
 import { callerOf, type IdentifiedCall } from './caller.ts';
 import * as calls from './client-calls.ts';
@@ -114,7 +114,7 @@ export class ClientServer {
   readonly #redirects = new TailRedirects();
   readonly #feeds = new Map<PartitionService, TailFeed>();
   readonly #submitScheduler = new SubmitScheduler();
-  readonly #reads = new ReadQueues();
+  readonly #reads = new ReadBudgets();
   readonly #leaderLookups = new LeaderLookups();
   readonly #health = new HealthService();
   readonly #heartbeats = new Heartbeats();

@@ -3,12 +3,12 @@ import assert from 'node:assert/strict';
 import { EventEmitter } from 'node:events';
 import { test } from 'node:test';
 import { CLIENT_READS_BYTES_MAX } from '../../../../consensus/vocabulary/limits.ts';
-import { type ReadKind, ReadQueues } from '../../../../rpc/clients/call-reads.ts';
+import { ReadBudgets, type ReadKind } from '../../../../rpc/clients/call-reads.ts';
 import { ClientUsage } from '../../../../rpc/limits/client-usage.ts';
 
 /** The budget of `kind` is full until `finish` is called. */
 function fullQueues(kind: ReadKind) {
-  const queues = new ReadQueues();
+  const queues = new ReadBudgets();
   const { calls } = new ClientUsage('a');
   const start = (read: () => Promise<unknown>, deadline = Number.POSITIVE_INFINITY) => {
     const call = Object.assign(new EventEmitter(), { cancelled: false, getDeadline: () => deadline });
