@@ -429,7 +429,7 @@ export class Node implements NodeService, PeerRequestHandler, PartitionHost {
 
   async committedOffset(partition: number): Promise<number | undefined> {
     // The follower that asks is about to wait for these entries.
-    this.replica(partition)?.sendDelayedEntries();
+    this.replica(partition)?.sendDelayedMessages();
     const result = await this.#requirePartition(partition).clientRequests.committedOffset();
     return result.kind === 'offset' ? result.offset : undefined;
   }

@@ -119,7 +119,7 @@ export class Partition implements ParticipationHost, RecoveryHost, RepairListene
 
   /** Called when the connection to `node` is lost. */
   unreachable(node: NodeId): void {
-    this.#running?.replica.sendDelayedEntries();
+    this.#running?.replica.sendDelayedMessages();
     this.#running?.replica.input({ kind: 'unreachable', node });
   }
 

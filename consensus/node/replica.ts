@@ -184,7 +184,7 @@ export class Replica implements RunningReplica {
   }
 
   /** See `Outbox.resetQuorum`. */
-  sendDelayedEntries(): void {
+  sendDelayedMessages(): void {
     this.#core.guard(() => this.outbox.resetQuorum());
   }
 
