@@ -51,9 +51,9 @@ export function isLasting(unfit: UnfitStatus | undefined): unfit is UnfitStatus 
   return unfit !== undefined && unfit.forMs >= LASTING_MS;
 }
 
-/** Whether the node serves current data at this moment. Earlier releases report only a full disk. */
+/** Whether the node serves current data at this moment. */
 export function canServe({ storage, unfit }: NodeStatus): boolean {
-  return storage !== undefined && !storage.isFull && unfit?.canServe !== false;
+  return storage !== undefined && unfit?.canServe !== false;
 }
 
 /** Whether the partition can rely on the node for its quorum at this moment. */

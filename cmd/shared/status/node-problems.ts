@@ -17,9 +17,8 @@ export function newProblem<T extends Problem>(problems: readonly T[], known: rea
   return added.find(({ failure }) => failure !== undefined) ?? added[0];
 }
 
-/** Slowness is not a reason to stop a rollout. Earlier releases report only a full disk. */
-export function whyNotServing({ unfit, storage }: NodeStatus): string | undefined {
-  if (storage?.isFull) return unfitText({ reason: 'full-disk' });
+/** Slowness is not a reason to stop a rollout. */
+export function whyNotServing({ unfit }: NodeStatus): string | undefined {
   return unfit?.canServe === false ? unfitText(unfit) : undefined;
 }
 

@@ -11,7 +11,7 @@ const STATES = {
   up: {},
   down: { role: 'unreachable', last: 0, applied: 0, digest: '', storage: undefined },
   cutOff: { isCutOff: true },
-  full: { storage: { ...HEALTHY_STORAGE, isFull: true } },
+  full: { storage: { ...HEALTHY_STORAGE, isFull: true }, unfit: { reason: 'full-disk', forMs: 0, canServe: false } },
   stalled: { unfit: { reason: 'stalled-disk', forMs: 60_000, canServe: false } },
   badLink: { isLinkStalled: true },
   behind: { applied: 9 },

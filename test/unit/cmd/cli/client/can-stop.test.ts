@@ -6,6 +6,7 @@ import { stopBlockers } from '../../../../../cmd/shared/status/stop-blockers.ts'
 import { HEALTHY_STORAGE } from '../../../../support/storage-status.ts';
 
 const RANGE = { from: 5, to: 6, file: 'f', position: 1, why: 'rot' };
+const FULL = { unfit: { reason: 'full-disk', forMs: 0, canServe: false } } as const;
 
 interface Given {
   /** The applied index of each node, or `undefined` if it does not respond. */
@@ -70,7 +71,7 @@ test('a voter counts only if it responds and is in contact with its leader', () 
 });
 
 test('a voter with a full disk does not count, even if it is caught up', () => {
-  const full = { applied: { n1: 100, n2: 100, n3: 100 }, storage: { n3: { isFull: true } } };
+  const full = { applied: { n1: 100, n2: 100, n3: 100 }, storage: { n3: { isFull: true } }, faults: { n3: FULL } };
   assert.deepEqual(reasons('n2', full), ['without n2 there would be 1 of 3 voters, and 2 are needed: the disk of n3 is full']);
   assert.match(reasons('n1', full)[0] ?? '', /the disk of n3 is full$/);
   assert.deepEqual(reasons('n3', full), []);
@@ -99,7 +100,7 @@ test('a leader can be stopped only if another node can lead', () => {
   assert.match(reasons('n1', { applied, storage: { n2: damaged, n3: claim } })[0] ?? '', /^no node but n1 can lead/);
   const five = { ...applied, n4: 100, n5: 100 };
   const storage = { n2: { isFull: true }, n3: claim, n4: claim, n5: claim };
-  assert.match(reasons('n1', { applied: five, storage })[0] ?? '', /^no node but n1 can lead/);
+  assert.match(reasons('n1', { applied: five, storage, faults: { n2: FULL } })[0] ?? '', /^no node but n1 can lead/);
   assert.deepEqual(reasons('n2', { applied, storage: { n2: damaged, n3: claim } }), []);
   assert.deepEqual(reasons('n1', { applied, storage: { n2: { ...damaged, snapshotIndex: 6 }, n3: claim } }), [], 'a snapshot covers it');
 });
