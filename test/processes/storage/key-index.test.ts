@@ -11,7 +11,7 @@ import { copying, startFixtureNode } from '../../support/fixture-node.ts';
 import { READY_MS, ready, until } from '../../support/processes.ts';
 
 test('named keys survive the migration, a kill, and the rebuilding of a damaged index', async (context) => {
-  // Version 0.1.0 has stored the first 200 keys.
+  // Version 0.1.0 has stored the first 200 keys in LevelDB.
   const { cluster, ledger } = await startFixtureNode(
     context,
     copying('test/fixtures/release-3da0ee5/keys', { metrics: { listen: (await freePorts(1))[0] } }),

@@ -17,7 +17,9 @@ test('a late node preserves the only history, warns until it is removed, and the
   const cleanups = new Cleanups();
   t.after(() => cleanups.run());
   const directory = await temporaryDirectory(cleanups);
-  let program = MAIN;
+  // The last release creates the cluster, so that it can open its format.
+  const released = await releasedVersion(LAST_RELEASE);
+  let program = released.main;
   const cluster = await DevCluster.prepare({ directory, nodes: 3, partitions: 1, basePort: 0, program: () => program });
   cleanups.after(() => cluster.stop('SIGKILL'));
   for (const id of cluster.ids()) {
@@ -26,6 +28,10 @@ test('a late node preserves the only history, warns until it is removed, and the
     await writeFile(cluster.configFile(id), stringify({ ...original, storage, log: { file: join(directory, `${id}.log`) } }));
     cluster.startNode(id);
   }
+  await ready(cluster, { everyNode: true });
+  await Promise.all(cluster.ids().map((id) => cluster.kill(id, 'SIGTERM')));
+  program = MAIN;
+  for (const id of cluster.ids()) cluster.startNode(id);
   await ready(cluster, { everyNode: true });
   await using ledger = await Ledgerline.connect(cluster.url, { deadlineMs: READY_MS });
   const run = (...args: string[]) => commandInProcess(args, cluster);
@@ -56,7 +62,7 @@ test('a late node preserves the only history, warns until it is removed, and the
   assert.ok((await run('doctor', '--config', cluster.configFile('n3'))).out.includes(join(preserved, name)));
 
   const digests = await digestsIn(preserved);
-  for (program of [(await releasedVersion(LAST_RELEASE)).main, MAIN]) {
+  for (program of [released.main, MAIN]) {
     await cluster.kill('n3', 'SIGTERM');
     await ledger.submit({ type: 'note', data: 'later' });
     cluster.startNode('n3');
