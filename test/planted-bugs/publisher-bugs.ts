@@ -2,11 +2,11 @@
 import type { Bug } from './bug.ts';
 
 export const PUBLISHER_BUGS = {
-  'checkpoint-before-acknowledgement': {
-    story: 'A publisher moves its checkpoint before the broker has acknowledged the batch, so an outage loses events.',
+  'checkpoint-without-acknowledgement': {
+    story: 'A publisher moves its checkpoint past a batch that the broker has not acknowledged, so an outage loses events.',
     file: 'cmd/feeds/publish/publisher.js',
     find: 'return await sender.send(batch, send);',
-    replace: 'sender.send(batch, send).catch(() => {}); return batch.length;',
+    replace: 'return await sender.send(batch, send).catch(() => batch.length);',
     publisher: { scenario: 'killedBroker', message: 'the checkpoint has moved without an acknowledgement' },
   },
   'nats-expects-only-the-sequence': {

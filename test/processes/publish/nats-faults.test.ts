@@ -18,7 +18,7 @@ const VERSIONS = [
 
 describe('a publisher to three replicas', { concurrency: 2 }, () => {
   for (const { version, program, settings, skip } of VERSIONS) {
-    test(`stores each event once through a leader change, a frozen leader and a rolling restart of ${version}`, {
+    test(`stores each event once through a leader change, a rolling restart and a frozen leader of ${version}`, {
       skip,
     }, async (context) => {
       const scope = scopeOf(context);
@@ -30,16 +30,17 @@ describe('a publisher to three replicas', { concurrency: 2 }, () => {
         await shop.progresses();
         await broker.stepDown('faults');
         await shop.progresses();
-        const { leader } = await broker.rolesOf('faults');
-        await broker.freeze(leader);
-        await broker.rolesOf('faults').finally(() => leader.thaw());
-        await shop.progresses();
         for (const server of broker.servers) {
           await server.stop();
           await server.start();
           await broker.catchesUp('faults', server);
           await shop.progresses();
         }
+        // This comes last, because a frozen replica of NATS 2.9 may never catch up, and a restart could elect it.
+        const { leader } = await broker.rolesOf('faults');
+        await broker.freeze(leader);
+        await broker.rolesOf('faults').finally(() => leader.thaw());
+        await shop.progresses();
       });
       const messages = await shop.checkComplete();
       const isAtomic = 'allow_atomic' in settings;

@@ -76,6 +76,10 @@ export class NatsServer {
     await this.#process.kill();
   }
 
+  get log(): string {
+    return this.#process.log;
+  }
+
   /** The number of messages in this server's own replica. The JetStream API reports only the leader's. */
   async count(stream: string): Promise<number> {
     const { account_details: accounts } = (await (await fetch(`${this.#monitor}/jsz?accounts=true&streams=true`)).json()) as Monitoring;
@@ -156,7 +160,9 @@ export async function startNatsCluster(outer: CleanupScope, { program = 'nats-se
     catchesUp: (stream, server) =>
       retried(`${server.name} is current`, async () => {
         const { state } = await callOnce<StreamInfo>(`STREAM.INFO.${stream}`);
-        await until(`${server.name} has the messages`, async () => (await server.count(stream)) >= state.messages);
+        await until(`${server.name} has the messages`, async () => (await server.count(stream)) >= state.messages).catch(async (cause) => {
+          throw new Error(`${server.name} has ${await server.count(stream)} of ${state.messages} messages:\n${server.log}`, { cause });
+        });
       }),
   };
   return cluster;
