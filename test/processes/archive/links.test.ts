@@ -32,6 +32,7 @@ let original: DevCluster;
 let payments: Payments;
 /** The `ledgerline` command of the original node, if it is not this build's. */
 let released: string | undefined;
+let format: number;
 
 const pathOf = (name: string): string => join(directory, name);
 const urlOf = (name: string): string => pathToFileURL(pathOf(name)).href;
@@ -66,8 +67,14 @@ describe('a cluster whose archive.url has changed', () => {
   before(async () => {
     directory = await temporaryDirectory(cleanups);
     await writeFile(pathOf('key'), 'ab'.repeat(32));
+    // The last release creates the cluster, so that it can open its format.
+    if (!needs('the release history')) released = (await releasedVersion(LAST_RELEASE)).main;
     original = await prepare(cleanups, 'original', { storage, archive: archiveAt('A'), program: () => released ?? MAIN });
     const ledger = await startNodes(cleanups, original);
+    await original.stop();
+    released = undefined;
+    await startNodes(cleanups, original);
+    format = await ledger.clusterFormat();
     payments = await Payments.open(ledger);
     for (let count = 0; count < 2; count++) await payments.pay(ledger);
     await displace(ledger, payments, LIMIT_BYTES);
@@ -89,7 +96,7 @@ describe('a cluster whose archive.url has changed', () => {
     const { gaps, earlierArchives } = JSON.parse(await succeeds(['backup', 'verify', ...words, '-o', 'json']));
     assert.deepEqual([gaps, earlierArchives], [[], [urlOf('A')]]);
     const { ledger } = await recover(context, 'from-archive', { words });
-    assert.equal(await ledger.clusterFormat(), 6);
+    assert.equal(await ledger.clusterFormat(), format);
   });
 
   test('is restored from an online backup, and again from an online backup of the restored cluster', async (context) => {
