@@ -164,6 +164,7 @@ test('doctor fails a volume whose hard links are missing or replace files, and l
     return `${finding?.result} ${finding?.message}`;
   };
   assert.match(await check(volume), /^OK/);
+  assert.match(await check(join(volume, 'new')), /^FAIL .*does not exist/);
   const { mock } = t.mock.method(promises, 'link');
   syncBuiltinESMExports();
   t.after(() => {
@@ -172,7 +173,7 @@ test('doctor fails a volume whose hard links are missing or replace files, and l
   });
   for (const code of ['ENOTSUP', 'EPERM']) {
     mock.mockImplementation(() => Promise.reject(Object.assign(new Error(code), { code, syscall: 'link' })));
-    for (const path of [volume, join(volume, 'new')]) assert.match(await check(path), /^FAIL .*supports hard links/);
+    assert.match(await check(volume), /^FAIL .*supports hard links/);
   }
   mock.mockImplementation((from, to) => promises.copyFile(from, to));
   assert.match(await check(volume), /^FAIL .*a link replaces an existing file/);
