@@ -193,17 +193,17 @@ test('no response about a declined key names a group that the caller may not rea
   assert.deepEqual([guess.code, guess.declined.account], ['KEY_REUSED', undefined]);
 });
 
-test('the card on a shared wallet counts each payment once, and cannot pay without the wallet', async (t) => {
+test('the card on a shared wallet counts each payment once, can be refunded, and cannot pay without the wallet', async (t) => {
   const { ledger, accounts } = await bankOf(t, { startTime: MONDAY_NOON });
   await accounts.open([{ id: 'mint', asset: 'JPY', min: null }, ...['wallet', 'cafe'].map((id) => ({ id, asset: 'JPY' }))]);
   await accounts.transfer({ key: 'top-up', from: 'mint', to: 'wallet', amount: 1_000n });
-  const code = [0, 1].map((index) => blockIn('docs/budgets.md#cards-on-a-shared-wallet', 'ts', index)).join('');
+  const code = [0, 1, 2].map((index) => blockIn('docs/budgets.md#cards-on-a-shared-wallet', 'ts', index)).join('');
   const example = new Function('ledger', 'accounts', `return (async () => {\n${code}})();`);
   const state = async () => (await accounts.get(['wallet', 'card', 'cafe', 'family'])).map((one) => [one?.balance, one?.budgetUsed]);
   const expected = [
-    [920n, undefined],
+    [940n, undefined],
     [0n, { day: 80n }],
-    [80n, undefined],
+    [60n, undefined],
     [0n, { month: 80n }],
   ];
   for (const run of ['first', 'retry']) {
