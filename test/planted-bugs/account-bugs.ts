@@ -310,7 +310,7 @@ export const ACCOUNT_BUGS = {
     file: 'consensus/node/accounts/scan-steps.js',
     find: 'yield* this.#extendOrder(opened.view.count);',
     replace: '',
-    unit: SCAN_MODEL,
+    unit: 'unit/consensus/node/accounts/scan-steps: a list includes the accounts that were opened while it waited for the index',
   },
   'sort-confuses-end-of-id': {
     story: 'After a restart, an id is listed after the longer ids that add only zero bytes to it.',

@@ -207,6 +207,19 @@ test('a large group is summed in steps at one offset, while leaves split all aro
   assert.equal(parts.at(-1)?.totals[0]?.credits, modelSums(rows).get('X'));
 });
 
+test('a list includes the accounts that were opened while it waited for the index', () => {
+  const world = largeWorld();
+  world.restart();
+  const betweenSteps = () => world.open(`new/${world.offset}`, 'X');
+  const { parts, rows } = world.scan({ kind: 'list', prefix: 'new/', after: '', limit: undefined }, { betweenSteps });
+  const opened = rows.filter(({ id }) => id.startsWith('new/')).sort(byId);
+  assert.ok(opened.length > 0);
+  assert.deepEqual(
+    parts.flatMap(({ accounts }) => accounts.map((one) => one?.id)),
+    opened.map(({ id }) => id),
+  );
+});
+
 test('after a restart the index is built in the background, slowly while the node catches up', async () => {
   const world = largeWorld();
   // The build must take at least five steps.
