@@ -14,8 +14,11 @@ export const GATEWAY_BUGS = {
     file: 'rpc/http/problem.js',
     find: 'return 504;',
     replace: 'return 409;',
-    // In a short run, `lost-acks` ends before the usual timeout.
-    also: [{ file: 'cmd/chaos/service/gateways.js', find: "const TIMEOUT = '2s';", replace: "const TIMEOUT = '700ms';" }],
+    also: [
+      { file: 'rpc/http/problem.js', find: 'outcome: isUnknown ?', replace: 'outcome: isUnknown && status !== 409 ?' },
+      // In a short run, `lost-acks` ends before the usual timeout.
+      { file: 'cmd/chaos/service/gateways.js', find: "const TIMEOUT = '2s';", replace: "const TIMEOUT = '300ms';" },
+    ],
     chaos: { anomalies: ['refused-write'], flags: { gateway: true, faults: 'lost-acks' } },
   },
   'gateway-receipt-drops-the-sign': {
