@@ -55,7 +55,7 @@ async function placementWithin(
   { log, pacer }: PlacementSource,
 ): Promise<number | undefined> {
   for (let next = from; next <= to; ) {
-    for (const { payload, count, firstOffset } of await entriesFrom(log, next)) {
+    for (const { payload, count, firstOffset } of await entriesFrom(log, next).catch(retryIfCompacted)) {
       if (count === 0 || next > to) continue;
       const found = await pacer.run(() =>
         batchRows(payload, count).findIndex((row, at) => firstOffset + at <= to && placementIn(postedOf(row).mutations(), digest)),
@@ -65,4 +65,9 @@ async function placementWithin(
     }
   }
   return undefined;
+}
+
+/** A compaction has overtaken the search, but perhaps not the placement. The retry searches only the retained log. */
+function retryIfCompacted(error: unknown): never {
+  throw error instanceof HistoryError ? new HistoryError(UNAVAILABLE) : error;
 }

@@ -51,6 +51,27 @@ test('the search for the placement of an earlier hold continues in the retries o
   );
 });
 
+test('the search for a retained placement survives the compaction of earlier transactions', async (t) => {
+  const { cluster, accounts: before, run, finalize } = await upgradingWorld(t, { retention: { keep: 'snapshot' } });
+  for (let round = 0; round < 3; round++) {
+    for (let at = 0; at < 120; at++) await run(before.transfer({ key: `other-${round}-${at}`, from: 'a', to: 'c', amount: 1n }));
+    await cluster.snapshot();
+  }
+  const { offset } = await run(before.hold({ key: 'place', id: 'custom', ...HOLD }));
+  await run(before.release({ key: 'release', hold: 'custom' }));
+  const accounts = await finalize();
+  const { find } = HoldPlacements.prototype;
+  const { mock } = t.mock.method(HoldPlacements.prototype, 'find');
+  // The first search chooses its range as it would have before the compaction.
+  mock.mockImplementationOnce(function (this: HoldPlacements, digest, endedAt, source) {
+    assert.ok(source.history.firstOffset > 1);
+    const history = { records: source.history.records.bind(source.history), firstOffset: 1 } as typeof source.history;
+    return find.call(this, digest, endedAt, { ...source, history });
+  });
+  assert.equal((await run(accounts.getHold('custom')))?.offset, offset);
+  assert.equal(mock.callCount(), 2);
+});
+
 test('a page of the history of an earlier hold reads only a part of the transactions between its accounts', async (t) => {
   const { accounts: before, run, finalize } = await upgradingWorld(t);
   const captures = ['first', 'second', 'third'];
