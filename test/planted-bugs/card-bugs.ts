@@ -319,12 +319,4 @@ export const CARD_BUGS = {
     simulator: ['accounts'],
     needs: ['upgrade', 'format-2'],
   },
-  'open-hold-fails-with-its-placement': {
-    story: 'A compaction during the read of an open hold from format 2 makes the node report that the hold has ended.',
-    file: READER,
-    find: "error.reason === 'compacted'",
-    replace: 'false',
-    simulator: ['answer'],
-    needs: ['format-2'],
-  },
 } as const satisfies Readonly<Record<string, Bug>>;

@@ -17,6 +17,8 @@ export const FENCING_BUGS = {
     file: SEQUENCE,
     find: WAIT,
     replace: '',
+    // The nodes may restore different histories. The run then waits for a cluster that never forms.
+    also: [{ file: 'cmd/chaos/faults/monitor.js', find: 'ARCHIVE_RECOVERY_MS = 180_000', replace: 'ARCHIVE_RECOVERY_MS = 30_000' }],
     unit: inTable('the restore has what the old cluster uploads during the wait'),
     chaos: { anomalies: ['recovery', 'lost-write'], flags: { archive: true, faults: 'lose-site', duration: '5s', rate: '20' } },
   },

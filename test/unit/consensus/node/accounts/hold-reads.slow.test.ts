@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { Ledger } from '../../../../../consensus/ledger/ledger.ts';
+import { AccountHistory } from '../../../../../consensus/node/accounts/account-history.ts';
 import { HoldPlacements } from '../../../../../consensus/node/accounts/hold-placements.ts';
 import { LegChain } from '../../../../../consensus/node/accounts/leg-chain.ts';
 import type { ClusterFormat } from '../../../../../consensus/ports/cluster-format.ts';
@@ -112,6 +113,11 @@ test('without its history, an open hold can be read and changed, and an ended on
     return [hold?.amount, hold?.captured];
   };
   assert.deepEqual(await amountsOf('earlier'), [105n, undefined]);
+  // The placement appears to be retained until it is read, as if it were compacted meanwhile.
+  const firstOffset = t.mock.getter(AccountHistory.prototype, 'firstOffset');
+  firstOffset.mock.mockImplementationOnce(() => 1);
+  const reads = t.mock.method(AccountHistory.prototype, 'transactionAt');
+  assert.deepEqual([await amountsOf('earlier'), reads.mock.callCount()], [[105n, undefined], 1]);
   assert.deepEqual(await amountsOf('untouched'), [100n, 0n]);
   assert.deepEqual(await amountsOf('open'), [70n, 30n]);
   assert.deepEqual(await amountsOf('ends-late'), [0n, 7n]);
