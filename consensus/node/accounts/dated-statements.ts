@@ -5,7 +5,7 @@ import { chainHeadOf, datePrefix, EARLIEST, LATEST, linkPrefix, orderedId } from
 import type { DatedStatementQuery, StatementLine } from '../../ports/account-reads.ts';
 import { STATEMENT_PAGE_DATA_BYTES, STATEMENT_PAGE_LINES_MAX } from '../../vocabulary/limits.ts';
 import { cutAt, type DatedBalances, type DatePosition } from './dated-balance.ts';
-import type { LegChain } from './leg-chain.ts';
+import { isGoneHistory, type LegChain } from './leg-chain.ts';
 import { type AppliedLog, firstOffsetAt } from './offset-at-time.ts';
 import { recordsIn } from './ordered-reads.ts';
 import { balanceAt, linesOf, type Page, type PageQuery, type StatementSource, statementPage } from './statements.ts';
@@ -155,10 +155,17 @@ async function* undatedLinesFrom(
   const ranges = newestFirst
     ? undatedRangesDown({ chain, from: first, end: edge })
     : undatedRangesUp({ chain, from: edge, end: source.end });
+  let readsAhead = true;
   for await (const range of ranges) {
     let after: PageQuery['after'];
+    const read = (limit: number) => statementPage({ ...source, chain: range.chain }, { ...range, after, limit, newestFirst });
     for (let more = true; more; ) {
-      const page = await statementPage({ ...source, chain: range.chain }, { ...range, after, limit: wanted(), newestFirst });
+      const page = await read(readsAhead ? wanted() : 1).catch((error: unknown) => {
+        // Dated lines may fill the page before it needs the undated ones that are gone.
+        if (!readsAhead || !isGoneHistory(error)) throw error;
+        readsAhead = false;
+        return read(1);
+      });
       yield* page.lines;
       more = page.more;
       after = page.lines.at(-1);

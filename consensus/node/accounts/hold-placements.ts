@@ -1,6 +1,7 @@
 // Finds the transaction that placed a hold which ended before cluster format 3, because no record has its offset.
 
 import { bytesOf } from '#model/bytes.js';
+import { LostHistoryError, lossIn } from '../../ports/archive.ts';
 import type { ByteString } from '../../vocabulary/accounts.ts';
 import { batchRows } from '../../vocabulary/batch.ts';
 import { placementIn } from '../../vocabulary/effects.ts';
@@ -49,13 +50,21 @@ export class HoldPlacements {
   }
 }
 
+/** Rejects with a loss in the range only if the rest of it does not have the placement. */
 async function placementWithin(
   digest: ByteString,
   { from, to }: { readonly from: number; readonly to: number },
   { log, pacer }: PlacementSource,
 ): Promise<number | undefined> {
+  let loss: LostHistoryError | undefined;
   for (let next = from; next <= to; ) {
-    for (const { payload, count, firstOffset } of await entriesFrom(log, next).catch(retryIfCompacted)) {
+    const entries = await entriesFrom(log, next).catch(lossIn).catch(retryIfCompacted);
+    if (entries instanceof LostHistoryError) {
+      loss = entries;
+      next = Math.max(next + 1, loss.end.offset);
+      continue;
+    }
+    for (const { payload, count, firstOffset } of entries) {
       if (count === 0 || next > to) continue;
       const found = await pacer.run(() =>
         batchRows(payload, count).findIndex((row, at) => firstOffset + at <= to && placementIn(postedOf(row).mutations(), digest)),
@@ -64,6 +73,7 @@ async function placementWithin(
       next = firstOffset + count;
     }
   }
+  if (loss !== undefined) throw loss;
   return undefined;
 }
 

@@ -7,14 +7,13 @@ import { amountOf, holdPrefix, orderedId } from '../../accounts/ordered-records.
 import { reportedHolds } from '../../accounts/reported-holds.ts';
 import type { Account } from '../../accounts/table-view.ts';
 import type { FoundHold, OffsetRange } from '../../ports/account-reads.ts';
-import { LostHistoryError } from '../../ports/archive.ts';
 import type { ByteString, HoldId } from '../../vocabulary/accounts.ts';
 import { defined } from '../../vocabulary/assert.ts';
 import { placementIn } from '../../vocabulary/effects.ts';
 import type { Posted } from '../../vocabulary/posted.ts';
 import { UNAVAILABLE } from './account-history.ts';
 import type { HoldPlacements, PlacementSource } from './hold-placements.ts';
-import { HistoryError, LegChain } from './leg-chain.ts';
+import { HistoryError, isGoneHistory, LegChain } from './leg-chain.ts';
 import { recordsIn } from './ordered-reads.ts';
 import type { Candidates } from './transaction-search.ts';
 
@@ -66,12 +65,15 @@ export class HoldReader {
   }
 
   /** The next part of the range to search, and ascending offsets that include the hold's transactions in it. */
-  async candidates(range: OffsetRange, { newestFirst }: { readonly newestFirst: boolean }): Promise<Candidates> {
+  async candidates(rest: OffsetRange, { newestFirst }: { readonly newestFirst: boolean }): Promise<Candidates> {
     this.#located ??= this.#locate();
     const located = await this.#located;
-    if (located === undefined || located.indexed[0] === located.hold.placedAt) return { ...range, offsets: located?.indexed ?? [] };
+    if (located === undefined || located.indexed[0] === located.hold.placedAt) return { ...rest, offsets: located?.indexed ?? [] };
     const { history, pacer, log } = this.#source;
     const { hold, indexed, endedAt = log.lastOffset + 1 } = located;
+    // The intact log is searched first, because it may fill the page.
+    const intact = history.firstIntactOffset;
+    const range = newestFirst && intact < rest.until ? { ...rest, since: Math.max(rest.since, intact) } : rest;
     // Before format 3, only captures change an open hold, and each has a leg on both accounts.
     const [from, to] = this.#accountsOf(hold);
     const chain = new LegChain(from.transactions < to.transactions ? from : to, history, pacer, log.wait);
@@ -121,6 +123,6 @@ export class HoldReader {
 
 /** An open hold does not depend on its placement, which may be lost, or be compacted during the read. */
 function noneIfGone(error: unknown): undefined {
-  if (error instanceof LostHistoryError || (error instanceof HistoryError && error.reason === 'compacted')) return undefined;
+  if (isGoneHistory(error)) return undefined;
   throw error;
 }

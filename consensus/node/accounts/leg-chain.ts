@@ -5,6 +5,7 @@ import { CHECKPOINT_TRANSACTIONS, checkpointId } from '../../accounts/derived-re
 import type { ChainHead } from '../../accounts/ordered-records.ts';
 import type { Account } from '../../accounts/table-view.ts';
 import type { OffsetRange } from '../../ports/account-reads.ts';
+import { LostHistoryError } from '../../ports/archive.ts';
 import { assert, defined } from '../../vocabulary/assert.ts';
 import { BATCH_TRANSACTIONS_MAX } from '../../vocabulary/limits.ts';
 import type { OwnLegs } from '../../vocabulary/posted.ts';
@@ -24,6 +25,11 @@ export class HistoryError extends Error {
     super(`the history of an account is ${reason}`);
     this.reason = reason;
   }
+}
+
+/** Whether a read failed because its history is compacted or lost, so that no retry can succeed. */
+export function isGoneHistory(error: unknown): boolean {
+  return error instanceof LostHistoryError || (error instanceof HistoryError && error.reason === 'compacted');
 }
 
 /** One transaction of a chain. It keeps a whole log entry in memory, so readers must not accumulate links. */

@@ -272,6 +272,27 @@ test('the next page of a statement by value date includes a late posting in its 
   assert.deepEqual([first?.balance, second?.balance], [10n, 35n]);
 });
 
+test('the newest lines by value date can be read while the log retains them and the undated line before them', async (t) => {
+  const { cluster, accounts, run, pay, load } = await worldOf(t, COMPACTING);
+  await pay('late');
+  for (let round = 0; round < 3; round++) {
+    await load(120);
+    await cluster.snapshot();
+  }
+  const post = (key: string, effectiveAt?: Date) => run(accounts.transfer({ key, from: 'a', to: 'late', amount: 1n, effectiveAt }));
+  await post('older');
+  await cluster.time.pass(10);
+  await post('newer');
+  const { timestamp = 0 } = (await run(accounts.transaction('newer'))) ?? {};
+  for (const key of ['first', 'second']) await post(key, new Date(timestamp - 1));
+  const newest = async (limit: number) =>
+    (await run(collect(accounts.statement('late', { by: 'effectiveAt', newestFirst: true, limit })))).map(
+      ({ key, balance }) => `${key} ${balance}`,
+    );
+  assert.deepEqual(await newest(4), ['newer 9', 'second 8', 'first 7', 'older 6']);
+  await assert.rejects(newest(5), { code: 'COMPACTED' });
+});
+
 test('a page by value date includes a late posting that precedes both a restart and a page of an earlier offset', async (t) => {
   const { cluster, follower, accounts, connect, run } = await worldOf(t);
   const pay = (day: number) =>

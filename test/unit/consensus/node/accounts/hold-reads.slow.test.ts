@@ -5,6 +5,8 @@ import { Ledger } from '../../../../../consensus/ledger/ledger.ts';
 import { AccountHistory } from '../../../../../consensus/node/accounts/account-history.ts';
 import { HoldPlacements } from '../../../../../consensus/node/accounts/hold-placements.ts';
 import { LegChain } from '../../../../../consensus/node/accounts/leg-chain.ts';
+import { HistoryReader } from '../../../../../consensus/node/log/history-reader.ts';
+import { LostHistoryError } from '../../../../../consensus/ports/archive.ts';
 import type { ClusterFormat } from '../../../../../consensus/ports/cluster-format.ts';
 import type { StorageOptions } from '../../../../../consensus/ports/storage-options.ts';
 import { worldOf } from '../../../../support/account-cluster.ts';
@@ -71,6 +73,44 @@ test('the search for a retained placement survives the compaction of earlier tra
   });
   assert.equal((await run(accounts.getHold('custom')))?.offset, offset);
   assert.equal(mock.callCount(), 2);
+});
+
+test('the search for a placement passes over lost transactions, and is COMPACTED only if the placement is among them', async (t) => {
+  const { accounts: before, run, finalize } = await upgradingWorld(t);
+  const lost = await run(before.hold({ key: 'place-lost', id: 'lost', ...HOLD }));
+  const { offset } = await run(before.hold({ key: 'place-intact', id: 'intact', ...HOLD }));
+  for (const hold of ['lost', 'intact']) await run(before.release({ key: `release-${hold}`, hold }));
+  const accounts = await finalize();
+  const { indexOfOffset } = HistoryReader.prototype;
+  const { mock } = t.mock.method(
+    HistoryReader.prototype,
+    'indexOfOffset',
+    function (this: HistoryReader, ...args: Parameters<typeof indexOfOffset>) {
+      return args[0] < offset ? Promise.reject(new LostHistoryError({ offset, index: undefined })) : indexOfOffset.apply(this, args);
+    },
+  );
+  assert.equal((await run(accounts.getHold('intact')))?.offset, offset);
+  await assert.rejects(run(accounts.getHold('lost')), { code: 'COMPACTED', offset });
+  // A repair can end a loss in the log.
+  mock.restore();
+  assert.equal((await run(accounts.getHold('lost')))?.offset, lost.offset);
+});
+
+test('the newest transactions of an earlier hold can be read after its older ones are compacted', async (t) => {
+  const { cluster, accounts: before, run, finalize } = await upgradingWorld(t, { retention: { keep: 'snapshot' } });
+  await run(before.hold({ key: 'old', ...HOLD }));
+  await run(before.capture({ key: 'compacted', hold: 'old', amount: 1n, keepRest: true }));
+  for (let round = 0; round < 3; round++) {
+    for (let at = 0; at < 120; at++) await run(before.transfer({ key: `other-${round}-${at}`, from: 'a', to: 'c', amount: 1n }));
+    await cluster.snapshot();
+  }
+  await run(before.capture({ key: 'retained', hold: 'old', amount: 1n, keepRest: true }));
+  const accounts = await finalize();
+  await run(accounts.adjust({ key: 'increment', hold: 'old', by: 1n }));
+  const keysOf = async (limit: number) =>
+    (await run(collect(accounts.transactions({ hold: 'old', newestFirst: true, limit })))).map(({ key }) => key);
+  assert.deepEqual(await keysOf(2), ['increment', 'retained']);
+  await assert.rejects(keysOf(3), { code: 'COMPACTED' });
 });
 
 test('a page of the history of an earlier hold reads only a part of the transactions between its accounts', async (t) => {
