@@ -5,6 +5,7 @@ import { TEMPORARY_SUFFIX } from '../../../../log/disk/small-file.ts';
 import { checksum } from '../../../../log/format/bytes.ts';
 import {
   BACKUP_OF_FILE,
+  isCompleteAs,
   type Origin,
   RESTORED_FROM_FILE,
   readOrigin,
@@ -49,6 +50,21 @@ test('only the marker of a paused restore has version 2, which earlier releases 
       .split('\n');
     assert.deepEqual([firstLine, (await originOf(disk)).restoredFrom], [`ledgerline restored-from ${version}`, restoredFrom]);
   }
+});
+
+test('a restore counts as complete only if it is paused, and only as a drill or only as a recovery', () => {
+  const paused = { digest: DIGEST, isComplete: true, isPaused: true };
+  for (const [restoredFrom, expected] of [
+    [undefined, [false, false]],
+    [{ ...paused, isComplete: false }, [false, false]],
+    [{ ...paused, isPaused: undefined }, [false, false]],
+    [paused, [true, false]],
+    [{ ...paused, isDrill: true }, [false, true]],
+  ] as const)
+    assert.deepEqual(
+      [false, true].map((isDrill) => isCompleteAs(restoredFrom, { isDrill })),
+      expected,
+    );
 });
 
 test('a marker is written although a crash left its temporary file behind', async () => {
