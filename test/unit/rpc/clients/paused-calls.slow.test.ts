@@ -110,7 +110,10 @@ test('every write and scoped read names the pause, and is retried until it ends'
 
 test('only an admin is exempt, and a party keeps its name and grant', async (context) => {
   const { connect, accounts, actions } = await worldOf(context);
-  await assert.rejects(connect({ reconcile: true, deadlineMs: 3_000 }, 'writer'), { code: 'FORBIDDEN', message: /reconcile/ });
+  await assert.rejects(connect({ reconcile: true, deadlineMs: 3_000 }, 'writer'), {
+    code: 'FORBIDDEN',
+    message: /reconciling .* needs .*admin/,
+  });
   await assert.rejects(connect({ reconcile: 'false' as never }), { code: 'INVALID' });
   const shop = (await connect({ reconcile: true, onBehalfOf: SHOP })).accounts();
   await shop.transfer({ ...FUND, key: 'shop:1' });
