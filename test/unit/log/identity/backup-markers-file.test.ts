@@ -38,9 +38,10 @@ test('a directory is a backup, or restored from one, only once its marker is wri
   assert.deepEqual((await originOf(disk)).restoredFrom, { digest: DIGEST, isComplete: true });
 });
 
-test('only the marker of a paused restore has version 2, which earlier releases refuse', async () => {
+test('the marker of a paused restore has version 2 and that of a drill 3, which earlier releases refuse', async () => {
   const disk = await emptyDirectory();
   for (const [restoredFrom, version] of [
+    [{ digest: DIGEST, isComplete: true, isPaused: true, isDrill: true }, 3],
     [{ digest: DIGEST, isComplete: true, isPaused: true }, 2],
     [{ digest: DIGEST, isComplete: true }, 1],
   ] as const) {
