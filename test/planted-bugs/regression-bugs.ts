@@ -1,4 +1,4 @@
-// Each of these bugs removes the fix of a fault that a rare simulated history exposed, in the node or in a checker.
+// Each of these bugs breaks a rule of the node or of a checker that only a rare simulated history reaches.
 // Unit tests detect them, because any change to the node or the simulator can give a seed another history.
 import type { Bug } from './bug.ts';
 

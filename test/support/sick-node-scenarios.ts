@@ -1,5 +1,5 @@
-// Scenarios in which one node of a real cluster with TLS stays sick, under clients of 0.5.0 and of this build.
-// They use the fault injection of chaos runs. A process test and a benchmark run them.
+// Scenarios in which one node of a real cluster with TLS stays sick, under clients of the last release and of this
+// build. They use the fault injection of chaos runs. A process test and a benchmark run them.
 import assert from 'node:assert/strict';
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,3 +1,4 @@
+// Whether a restored cluster was paused or is a drill, according to its records and its genesis.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Genesis } from '../../../../consensus/vocabulary/types.ts';

@@ -1,4 +1,4 @@
-// Clients of this build, of 0.5.0 and of the last release leave a node that sends heartbeats, but cannot do its job.
+// Clients of this build and of the last release leave a node that sends heartbeats, but cannot do its job.
 // The nodes are real, with storage in memory.
 import assert from 'node:assert/strict';
 import { describe, type TestContext, test } from 'node:test';
