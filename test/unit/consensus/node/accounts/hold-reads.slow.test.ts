@@ -75,7 +75,7 @@ test('the search for a retained placement survives the compaction of earlier tra
   assert.equal(mock.callCount(), 2);
 });
 
-test('the search for a placement passes over lost transactions, and is COMPACTED only if the placement is among them', async (t) => {
+test('the search for a placement passes over a loss below it, and reports one that contains it until its repair', async (t) => {
   const { accounts: before, run, finalize } = await upgradingWorld(t);
   const lost = await run(before.hold({ key: 'place-lost', id: 'lost', ...HOLD }));
   const { offset } = await run(before.hold({ key: 'place-intact', id: 'intact', ...HOLD }));
