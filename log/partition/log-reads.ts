@@ -242,7 +242,7 @@ export class LogReads {
       this.damage.replaceIn(segment, ranges);
       segment.index.mergeMemberships(index.memberships.filter((at) => !ranges.some(({ from, to }) => from <= at && at <= to)));
       if (known.some((range) => proof.isProven(range))) segment.index.adoptTerms(index, ranges);
-      if (ranges.length > 0) segment.index.adoptLocations(index);
+      if (ranges.length + known.length > 0) segment.index.adoptLocations(index);
     }
     return { index, ranges, digest };
   }

@@ -150,7 +150,8 @@ async function loadSegment(location: FilesLocation, found: KnownSegment, next: F
   if (bytes === undefined) return loadMissing(found, reaches && (fits || !isGap(found, next)));
   const isFresh = reaches && fits;
   const end = nextStart ?? (reaches ? sealed : undefined);
-  if (seal !== undefined && isFresh && bytes >= seal.index.endPosition) {
+  // Without the file's header, the seal may be that of an earlier edition, whose entries are at other positions.
+  if (seal !== undefined && isFresh && !found.isHeaderDamaged && bytes >= seal.index.endPosition) {
     const { index, digest } = seal;
     return {
       segment: new LiveSegment({ path, header, index, bytes, digest }),

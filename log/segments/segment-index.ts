@@ -149,6 +149,7 @@ export class SegmentIndex {
     const merged = [...read.locations, ...this.locations.filter((location) => location.index > read.end.lastIndex)];
     this.#count = 0;
     for (const location of merged) this.#pushLocation(location);
+    this.#endPosition = Math.max(this.#endPosition, read.endPosition);
   }
 
   /**
