@@ -64,6 +64,11 @@ export function readLogImage(
   });
 }
 
+/** The number of segment files, including those that are not live. */
+export function segmentCount(directory: DirectoryImage | undefined): number {
+  return [...(directory?.durable().keys() ?? [])].filter((name) => parseSegmentName(name) !== undefined).length;
+}
+
 function headerOf(file: FileImage) {
   try {
     return decodeSegmentHeader(file.durable().slice(0, SEGMENT_HEADER_BYTES), '');

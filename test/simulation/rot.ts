@@ -16,6 +16,7 @@ import {
   isValid,
   readLogImage,
   type SegmentImage,
+  segmentCount,
   type WriteImage,
 } from './log-image.ts';
 import type { Scheduler } from './scheduler.ts';
@@ -140,6 +141,8 @@ export class Rot {
     const logs = nodes.map((node) => this.#image(node, partition) ?? []);
     const found = everyCopy(logs, ({ index, term }) => checker?.committed.entries[index]?.term === term, random);
     if (found === undefined || logs.some((segments) => !segments.every((segment) => !segment.isNewest || endsSound(segment)))) return false;
+    // A superseded segment is deleted unread, and the checker would take its copies for the last ones.
+    if (nodes.some((node, at) => segmentCount(node.partitionDirectory(partition)) > (logs[at]?.length ?? 0))) return false;
     const { index, term, places } = found;
     for (const [at, node] of nodes.entries()) {
       const place = places[at];
