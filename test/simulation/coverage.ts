@@ -5,7 +5,7 @@ import type { Message } from '../../consensus/vocabulary/messages.ts';
 import type { Role } from '../../consensus/vocabulary/types.ts';
 import { REASONS } from '../support/account-books.ts';
 import { BUDGET_CASES } from '../support/budget-operations.ts';
-import { CARD_CASES, CARD_OPERATIONS, UPGRADE_CASES } from '../support/card-cases.ts';
+import { CARD_CASES, CARD_OPERATIONS, CASES_AT_THE_EXPIRY, UPGRADE_CASES } from '../support/card-cases.ts';
 import { REFUND_CASES } from '../support/refund-operations.ts';
 import { DIRECTIONS, DISTURBANCES, LINK_LOSSES, NODE_FAULTS, REPLACEMENTS, STORAGE_PARTS } from './availability-plan.ts';
 import type { Feature } from './features.ts';
@@ -111,6 +111,7 @@ export const SELDOM: ReadonlyMap<string, string> = new Map([
   ['driver: snapshot-failed', 'an fsync fails during the milliseconds in which a snapshot is written'],
   ['driver: write-queue-full', 'a disk stalls while far more arrives than the write queue holds'],
   ['driver: began-anew', 'corruption that shortened a log is repaired while the node runs; it has unit tests'],
+  ...CASES_AT_THE_EXPIRY.map((what) => [`cards: ${what}`, 'no request can aim at one millisecond; it has unit tests'] as const),
 ]);
 
 /**
@@ -273,7 +274,7 @@ export const MUST_HAPPEN_TO_ACCOUNTS: readonly string[] = [
 /** Events that must occur at least once in the workloads with cards. */
 export const MUST_HAPPEN_TO_CARDS: readonly string[] = [
   ...[
-    ...CARD_CASES,
+    ...CARD_CASES.filter((what) => !SELDOM.has(`cards: ${what}`)),
     ...UPGRADE_CASES,
     ...CARD_OPERATIONS.flatMap((name) => [`${name} retried`, `${name} across a failover`]),
     ...['increase', 'decrease', 'checked', 'forced capture'].map((name) => `${name} of a compacted hold`),

@@ -6,10 +6,14 @@ import type { AccountModel } from './account-model.ts';
 export const CARD_OPERATIONS = ['upTo', 'increase', 'decrease', 'checked', 'forced capture', 'require'] as const;
 const HOLD_CHANGES = ['increase', 'decrease', 'checked', 'forced capture'] as const;
 
+/** A change meets the exact millisecond of an expiry only by chance. */
+export const CASES_AT_THE_EXPIRY = HOLD_CHANGES.map((name) => `${name} at the expiry`);
+
 /** The cases that any long history with cards reaches. */
 export const CARD_CASES: readonly string[] = [
   ...CARD_OPERATIONS.flatMap((name) => [`${name} after a concurrent freeze`, `${name} after a concurrent limit change`]),
-  ...HOLD_CHANGES.flatMap((name) => [`${name} at the expiry`, `${name} just before the expiry`]),
+  ...CASES_AT_THE_EXPIRY,
+  ...HOLD_CHANGES.map((name) => `${name} just before the expiry`),
   ...['INSUFFICIENT_FUNDS', 'LIMIT_EXCEEDED', 'ACCOUNT_FROZEN'].flatMap((reason) =>
     ['upTo', 'increase', 'checked'].map((name) => `${name} declined ${reason}`),
   ),
@@ -82,7 +86,8 @@ export function cardCasesOf(model: AccountModel, version: Version, known: Books)
 function remainingMsOf(operation: Operation, { operations, timestamp }: Version, before: Books): number | undefined {
   if (!('hold' in operation)) return undefined;
   const previous = operations[operations.indexOf(operation) - 1];
-  if (previous?.kind === 'hold' && previous.id === operation.hold) return previous.expiresInMs;
+  if (previous?.kind === 'hold' && previous.id === operation.hold)
+    return previous.expiresAt === undefined ? previous.expiresInMs : previous.expiresAt - timestamp;
   const { state, expiresAt } = before.holds.get(operation.hold) ?? {};
   return state === 'open' && expiresAt !== undefined ? expiresAt - timestamp : undefined;
 }

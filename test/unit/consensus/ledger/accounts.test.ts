@@ -224,6 +224,27 @@ test('a hold does not expire while a later expiry time is pending, and expires a
   assert.deepEqual([dueAt(1999), dueAt(2000), dueAt(3000)], [[], ['other'], ['other', 'hold']]);
 });
 
+test('a hold can be changed until the millisecond before its expiry, and then only cleared late', () => {
+  const capture = { kind: 'capture', hold: HOLD, amount: 6n, keepRest: false } as const;
+  const changes: [AccountOperation, before: string[], at: string[]][] = [
+    [{ kind: 'adjust', hold: HOLD, by: 1n }, ['accepted', 'open'], ['HOLD_EXPIRED']],
+    [{ kind: 'adjust', hold: HOLD, by: -1n }, ['accepted', 'open'], ['HOLD_EXPIRED']],
+    [{ ...capture, excess: 'checked' }, ['accepted', 'captured'], ['HOLD_EXPIRED']],
+    [{ ...capture, excess: 'forced' }, ['accepted', 'captured'], ['accepted', 'expired', 'expired']],
+  ];
+  const resultAt = (change: AccountOperation, timestamp: number) => {
+    const leader = new Leader();
+    const hold = request(2, [{ kind: 'hold', hold: HOLD, from: 'alice', to: 'shop', amount: 5n, expiresInMs: 10 }]);
+    leader.lookUp(hold);
+    leader.admit(hold);
+    leader.commit();
+    const verdict = leader.admit(request(3, [change]), timestamp);
+    const mutations = mutationsOf(defined(leader.pending[0]?.effects, 'the effects of the change'));
+    return [verdict, ...mutations.flatMap((mutation) => ('state' in mutation ? mutation.state : []))];
+  };
+  for (const [change, ...expected] of changes) assert.deepEqual([resultAt(change, 1009), resultAt(change, 1010)], expected);
+});
+
 test('a late clearing is refused as incomplete only after the release of its hold has committed', () => {
   const leader = new Leader();
   const hold = request(2, [{ kind: 'hold', hold: HOLD, from: 'alice', to: 'shop', amount: 5n }]);
