@@ -6,6 +6,7 @@ import type { KeyPage, KeyRange, KeyTransfer } from '../../ports/key-transfer.ts
 import type { KeyFetchProgress } from '../../vocabulary/fitness.ts';
 import type { PartitionContext } from '../background/context.ts';
 import { isSnapshotInLog } from '../log/starting-log.ts';
+import { KeptKeys } from './kept-keys.ts';
 import type { KeyExchange } from './key-exchange.ts';
 import type { KeyState } from './key-state.ts';
 import type { KeyFacts, KeyStep } from './plan.ts';
@@ -37,6 +38,7 @@ export class KeySteps {
   readonly #context: KeyStepsContext;
   readonly #parts: Parts;
   readonly #host: KeyStepsHost;
+  readonly #kept: KeptKeys;
   #bytes = 0;
   /** The monotonic time of the last progress. */
   #progressAt: number;
@@ -54,6 +56,7 @@ export class KeySteps {
     this.#context = context;
     this.#parts = parts;
     this.#host = host;
+    this.#kept = new KeptKeys(context.partition, parts.transfer);
     this.#progressAt = context.timers.monotonic();
   }
 
@@ -96,8 +99,13 @@ export class KeySteps {
   }
 
   async #fetch(): Promise<'progress' | 'no-source' | 'blocked'> {
+    const { transfer } = this.#parts;
     try {
-      return (await this.#parts.transfer.fetchMissing((range) => this.#fetchPage(range))) ? 'progress' : 'no-source';
+      const isUnreadable = !(await this.#compareKept());
+      if (await transfer.fetchMissing((range) => this.#fetchPage(range))) return 'progress';
+      // The repair may need a peer that waits for the keys of the gap.
+      if (isUnreadable) this.#kept.waive();
+      return 'no-source';
     } catch (error) {
       if (!(error instanceof KeysUnavailableError)) throw error;
       this.#failure = error.message;
@@ -105,13 +113,28 @@ export class KeySteps {
     }
   }
 
-  async #fetchPage(range: KeyRange): Promise<KeyPage | undefined> {
-    const page = await this.#parts.exchange.fetchPage(range);
-    if ('why' in page) {
-      this.#failure = page.why;
-      this.#failedRange = range;
-      return undefined;
+  /** `false` if a corrupt block prevents it. */
+  async #compareKept(): Promise<boolean> {
+    try {
+      await this.#kept.compare((key) => this.#request(key));
+      return true;
+    } catch (error) {
+      if (error instanceof KeysUnavailableError && this.#parts.transfer.corruption !== undefined) return false;
+      throw error;
     }
+  }
+
+  async #request(range: KeyRange): Promise<KeyPage | undefined> {
+    const page = await this.#parts.exchange.fetchPage(range);
+    if ('rows' in page) return page;
+    this.#failure = page.why;
+    this.#failedRange = range;
+    return undefined;
+  }
+
+  async #fetchPage(range: KeyRange): Promise<KeyPage | undefined> {
+    const page = this.#kept.mayFetch(range) ? await this.#request(range) : undefined;
+    if (page === undefined) return undefined;
     this.#bytes += page.rows.length;
     if (!this.#isBlocked) this.#progressAt = this.#context.timers.monotonic();
     return page;

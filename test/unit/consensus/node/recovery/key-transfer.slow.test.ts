@@ -3,6 +3,8 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { MISSING_KEYS } from '../../../../../consensus/node/background/key-reads.ts';
+import { KeysUnavailableError } from '../../../../../consensus/ports/errors.ts';
+import type { KeyRange } from '../../../../../consensus/ports/key-transfer.ts';
 import { defined } from '../../../../../consensus/vocabulary/assert.ts';
 import { KEY_ROW_BYTES, keyCountOf } from '../../../../../consensus/vocabulary/key-rows.ts';
 import { openLeveled } from '../../../log/keys/leveled-index.ts';
@@ -29,6 +31,27 @@ test('a late follower acknowledges with its gap, answers no lookup, and fetches 
   );
 });
 
+test('a node whose newest key before its gap is not in the history of its peers exits, also after a restart', async (t) => {
+  const site = await TransferringCluster.started(t);
+  const { cluster } = site;
+  const { leader, late, other } = await site.leaveBehind();
+  for (const peer of [leader, other]) {
+    const isKept = ({ through }: KeyRange) => through <= keysOf(late).flushedOffset;
+    const none = { rows: new Uint8Array(0), next: undefined, spanRows: 0 };
+    cluster.peerStubs.set(peer.id, { keys: async (range) => (isKept(range) ? none : keysOf(peer).read(range)) });
+  }
+  for (let start = 1; start <= 2; start++) {
+    await cluster.start(late);
+    // As while the index loads.
+    t.mock.method(keysOf(late), 'read', () => Promise.reject(new KeysUnavailableError('it is loading its keys')), { times: 2 });
+    await cluster.time.until(() => late.failure !== undefined);
+    assert.match(String(late.failure), /^DivergenceError: .*the key index belongs to another history: a peer lacks its key of offset/);
+    assert.deepEqual(cluster.logged(late, 'key-fetch-finished'), []);
+    await cluster.stop(late);
+    late.failure = undefined;
+  }
+});
+
 test('a node with a gap takes only thin snapshots, even on request', async (t) => {
   const site = await TransferringCluster.started(t);
   const { leader, late, other } = await site.withGap();
@@ -42,6 +65,7 @@ test('a follower is asked before the leader, and its invalid page is not stored'
   let requests = 0;
   site.cluster.peerStubs.set(other.id, {
     keys: async (range) => {
+      if (range.through === keysOf(late).flushedOffset) return keysOf(other).read(range);
       requests++;
       return { ...(await keysOf(other).read({ ...range, after: 0 })), next: undefined };
     },
