@@ -31,7 +31,7 @@ export const KEY_TRANSFER_BUGS = {
     file: TRANSFER,
     find: 'after: this.appliedOffset,',
     replace: 'after: Math.min(this.appliedOffset + 1, binding.offset),',
-    simulator: ['key-index'],
+    simulator: ['key-page'],
   },
   'gap-never-filled': {
     story: 'Only a corrupt block starts a fetch, so a gap remains.',
