@@ -11,6 +11,7 @@ import { eventually, isHelm3, Namespace, run } from './harness/namespace.ts';
 import { Payments } from './harness/payments.ts';
 
 const PAGE = 'docs/reference/chart.md#adopt-plain-manifests';
+const GROWTH = 'docs/operating/kubernetes.md#grow-the-volumes';
 const PODS = ['ledgerline-0', 'ledgerline-1', 'ledgerline-2'];
 const secretOf = (name: string, certificate: string): string =>
   `kubectl create secret generic ${name}-tls --from-file="$certs/ca.crt" \\
@@ -110,9 +111,17 @@ test('the corrected move keeps the volumes, CA, tokens and addresses', async () 
   await ns.helm('test', 'ledgerline');
 });
 
+test('recreating the adopted StatefulSet drops the fields of the manifests, and payments continue', async () => {
+  const directories = () => fieldOf('spec.containers[0].workingDir', 'pod', ...PODS);
+  assert.equal(await directories(), '/tmp /tmp /tmp');
+  await follow(GROWTH, {}, /^(kubectl delete|helm)/);
+  assert.equal(await directories(), '');
+  await payments.more();
+});
+
 test('the volumes grow without a restart', async () => {
   const pods = await fieldOf('metadata.uid', 'pod', ...PODS);
-  await follow('docs/operating/kubernetes.md#grow-the-volumes', { storage: { size: '200Gi' } });
+  await follow(GROWTH, { storage: { size: '200Gi' } });
   assert.equal(await fieldOf('spec.resources.requests.storage', 'pvc'), '200Gi 200Gi 200Gi');
   assert.equal(await fieldOf('spec.volumeClaimTemplates[0].spec.resources.requests.storage', 'statefulsets'), '200Gi');
   assert.equal(await fieldOf('status.readyReplicas', 'statefulsets'), '3');
