@@ -52,6 +52,26 @@ test('a node whose newest key before its gap is not in the history of its peers 
   }
 });
 
+test('a node fills its gap without the comparison if a corrupt block prevents it, and no peer can repair that', async (t) => {
+  const site = await TransferringCluster.started(t);
+  const { cluster } = site;
+  const { leader, late, other } = await site.withGap();
+  const { flushedOffset } = keysOf(late);
+  await cluster.stop(late);
+  await site.corruptFirstKey(late);
+  for (const peer of [leader, other]) {
+    cluster.peerStubs.set(peer.id, {
+      keys: (range) => (range.after < flushedOffset ? Promise.reject(new Error('timed out')) : keysOf(peer).read(range)),
+    });
+  }
+  await cluster.start(late);
+  await cluster.time.until(() => keysOf(late).flushedOffset > flushedOffset);
+  assert.match(String(keysOf(late).corruption), /a block does not match its checksum/);
+  assert.deepEqual(await cluster.resolved(cluster.partition(late).lookup(keyAt(1))), MISSING_KEYS);
+  cluster.peerStubs.clear();
+  await site.assertRecovers(late);
+});
+
 test('a node with a gap takes only thin snapshots, even on request', async (t) => {
   const site = await TransferringCluster.started(t);
   const { leader, late, other } = await site.withGap();
