@@ -48,6 +48,8 @@ const DRILLS = 'docs/operating/restore.md#a-drill-with-bundles';
 const NEW_KEY = `${INSTALL}#replace-the-archive-key`;
 /** The hold outlasts its capture, but not the restore. */
 const HOLD_MS = 30_000;
+// The site of site.ts still runs, and would write to the store and the database as soon as they are offered.
+await removeSite();
 const setLink = offerStore();
 const feeds = await offerFeeds();
 const { stream, publisher } = await offerStream();
@@ -102,7 +104,6 @@ async function resubmit(key: string, { path, body }: { path: string; body: objec
 }
 
 step(`a site of ${LAST_VERSION} is restored with the values of that release, and pauses`, async () => {
-  await removeSite();
   await installPackage(LAST_VERSION);
   edit({ ...yamlIn(INSTALL), ...feeds, archive: archiveAt('first') });
   await shell.run(`PATH="$RIG_DIR/ledgerline-${LAST_VERSION}/bin:$PATH"; ${INIT}`);
