@@ -34,7 +34,8 @@ export const UNIT: Phase = {
   concurrency: { min: 3, max: 5 },
   together: { quick: 150, full: 40 },
   prefersNewerNode: true,
-  timeoutMs: 10 * MINUTE_MS,
+  // The timeout applies to a whole group, and the one with the restores can need more than ten minutes.
+  timeoutMs: 20 * MINUTE_MS,
 };
 /** Process tests wait more than they compute. */
 export const PROCESSES: Phase = {
