@@ -17,7 +17,7 @@ const NO_CEILINGS: AccountMemoryCeilings = { accounts: Number.POSITIVE_INFINITY,
 type Use = keyof AccountMemoryCeilings;
 
 interface AccountMemoryOptions {
-  readonly budget: Pick<MemoryBudget, 'accountsBytes' | 'accountTablesBytes'>;
+  readonly budget: Pick<MemoryBudget, 'accountsBytes' | 'accountTablesBytes' | 'countsAllAccounts'>;
   readonly storage: Pick<StorageOptions, 'accountsMemoryBytes' | 'hasRoomForHolds' | 'accountCeilings'>;
   readonly timers: Pick<Timers, 'monotonic'>;
   readonly observe: (event: NodeEvent) => void;
@@ -56,12 +56,13 @@ export class AccountMemory {
 
   /** Reports the beginning and the end of the warning. Returns the usage while it lasts. */
   check(): AccountMemoryStatus | undefined {
-    const status = { usedBytes: this.#options.budget.accountsBytes, limitBytes: this.limitBytes };
+    const { budget, observe } = this.#options;
+    const status = { usedBytes: budget.accountsBytes, limitBytes: this.limitBytes };
     const isLow = status.usedBytes >= (this.#isLow ? RECOVERY_SHARE : WARNING_SHARE) * status.limitBytes;
-    if (isLow !== this.#isLow) {
+    if (isLow !== this.#isLow && (isLow || budget.countsAllAccounts)) {
       this.#isLow = isLow;
       this.#refused.clear();
-      this.#options.observe({ kind: isLow ? 'account-memory-low' : 'account-memory-back', ...status });
+      observe({ kind: isLow ? 'account-memory-low' : 'account-memory-back', ...status });
     }
     return isLow ? status : undefined;
   }

@@ -95,8 +95,10 @@ export class MemoryBudget {
   readonly largeRepair = new Permit();
   /** Each partition's accounts and open holds. They are never evicted, so they have no quota. */
   readonly accounts = new Map<number, Ledger>();
+  readonly #partitions: number;
 
   constructor(partitions: number, { heapBytes = Number.POSITIVE_INFINITY }: { readonly heapBytes?: number | undefined } = {}) {
+    this.#partitions = partitions;
     this.scanBytes = new SharedLimit({ max: SCANS_HEAP_SHARE * heapBytes, partitions });
     this.pendingBytes = new SharedLimit({ max: PENDING_BYTES_MAX, partitions });
     this.pendingOnHeap = new SharedLimit({ max: PENDING_HEAP_SHARE * heapBytes, partitions });
@@ -104,6 +106,11 @@ export class MemoryBudget {
     this.writeQueueBytes = new SharedLimit({ max: WRITE_QUEUE_BYTES_MAX, partitions });
     this.stateBytes = new SharedLimit({ max: STATE_PENDING_BYTES_MAX, partitions });
     this.namedKeys = new SharedLimit({ max: namedKeysMaxFor(heapBytes), partitions });
+  }
+
+  /** False while a partition has no replica, as during a shutdown or the installation of a snapshot. */
+  get countsAllAccounts(): boolean {
+    return this.accounts.size === this.#partitions;
   }
 
   get accountsBytes(): number {

@@ -3,10 +3,11 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { AccountMemory } from '../../../../../consensus/node/background/account-memory.ts';
 import type { StorageOptions } from '../../../../../consensus/ports/storage-options.ts';
+import { worldOf } from '../../../../support/account-cluster.ts';
 import { VirtualTime } from '../../../../support/virtual-time.ts';
 
 function world(usedBytes: number, storage: Partial<StorageOptions> = {}) {
-  const budget = { accountsBytes: usedBytes, accountTablesBytes: usedBytes };
+  const budget = { accountsBytes: usedBytes, accountTablesBytes: usedBytes, countsAllAccounts: true };
   const timers = new VirtualTime();
   const events: string[] = [];
   const memory = new AccountMemory({
@@ -46,4 +47,21 @@ test('the warning lasts from 80% until below 70%, and each kind of refusal is re
   });
   assert.deepEqual(warns, [false, true, true, false]);
   assert.deepEqual(events, ['account-memory-low', 'account-memory-full', 'account-memory-full', 'account-memory-back']);
+});
+
+test('the warning ends when holds are released, but not when a replica closes', async (t) => {
+  const { cluster, leader, accounts, run } = await worldOf(t, { accountsMemoryBytes: 16 * 1024 });
+  const partition = cluster.partition(leader);
+  const isLow = () => partition.storageStatus().lowAccountMemory !== undefined;
+  let holds = 0;
+  const fill = async () => {
+    while (!isLow()) await run(accounts.hold({ key: `hold-${++holds}`, from: 'a', to: 'b', amount: 1n }));
+  };
+  await fill();
+  for (let at = 1; isLow(); at++) await run(accounts.release({ key: `release-${at}`, hold: `hold-${at}` }));
+  await fill();
+  await run(cluster.stop(leader));
+  partition.storageStatus();
+  const kinds = leader.events.map(({ kind }) => kind).filter((kind) => kind.startsWith('account-memory'));
+  assert.deepEqual(kinds, ['account-memory-low', 'account-memory-back', 'account-memory-low']);
 });
