@@ -54,7 +54,7 @@ export class AccountMemory {
     return false;
   }
 
-  /** Reports the beginning and the end of the warning. Returns the usage while it lasts. */
+  /** Reports the beginning and the end of the warning. Returns the usage if it is that high. */
   check(): AccountMemoryStatus | undefined {
     const { budget, observe } = this.#options;
     const status = { usedBytes: budget.accountsBytes, limitBytes: this.limitBytes };

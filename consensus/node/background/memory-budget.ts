@@ -108,9 +108,9 @@ export class MemoryBudget {
     this.namedKeys = new SharedLimit({ max: namedKeysMaxFor(heapBytes), partitions });
   }
 
-  /** False while a partition has no replica, as during a shutdown or the installation of a snapshot. */
+  /** False while a partition has no replica, or is replacing its accounts with those of a snapshot. */
   get countsAllAccounts(): boolean {
-    return this.accounts.size === this.#partitions;
+    return this.accounts.size === this.#partitions && [...this.accounts.values()].every((ledger) => !ledger.hasDroppedAccounts);
   }
 
   get accountsBytes(): number {

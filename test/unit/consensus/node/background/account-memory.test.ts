@@ -49,7 +49,7 @@ test('the warning lasts from 80% until below 70%, and each kind of refusal is re
   assert.deepEqual(events, ['account-memory-low', 'account-memory-full', 'account-memory-full', 'account-memory-back']);
 });
 
-test('the warning ends when holds are released, but not when a replica closes', async (t) => {
+test('the warning ends when holds are released, but not when a replica installs a snapshot or closes', async (t) => {
   const { cluster, leader, accounts, run } = await worldOf(t, { accountsMemoryBytes: 16 * 1024 });
   const partition = cluster.partition(leader);
   const isLow = () => partition.storageStatus().lowAccountMemory !== undefined;
@@ -60,6 +60,8 @@ test('the warning ends when holds are released, but not when a replica closes', 
   await fill();
   for (let at = 1; isLow(); at++) await run(accounts.release({ key: `release-${at}`, hold: `hold-${at}` }));
   await fill();
+  (leader.node?.replica(1) ?? assert.fail()).ledger.dropAccounts();
+  partition.storageStatus();
   await run(cluster.stop(leader));
   partition.storageStatus();
   const kinds = leader.events.map(({ kind }) => kind).filter((kind) => kind.startsWith('account-memory'));

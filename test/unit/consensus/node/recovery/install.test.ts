@@ -40,6 +40,7 @@ async function fetched(cluster: TestCluster, behind: Host) {
 
 async function checkWhole(cluster: TestCluster, behind: Host): Promise<void> {
   await cluster.caughtUp();
+  assert.equal(behind.node?.replica(1)?.ledger.hasDroppedAccounts, false);
   const last = await cluster.commit([['put', 'last', 'yes']], { named: true });
   assert.deepEqual(valuesOf(await cluster.get(behind, ['key1', 'key4', 'last'], last)), ['value1', 'value4', 'yes']);
   const leader = await cluster.leading();
