@@ -51,6 +51,8 @@ import {
 const ABANDON = 'docs/operating/restore.md#abandon-with-bundles';
 const MEMBERS = 'docs/operating/maintenance.md#with-bundles';
 
+// An earlier site would write to the database as soon as it is offered.
+await removeSite();
 const feeds = await offerFeeds();
 /** The webhook of the released site. Its checkpoint outlasts that site, so it has another name than the later one. */
 const first = feeds.webhooks.orders;
@@ -66,7 +68,6 @@ const checkDelivered = async () => {
 const refusalOf = async (bundle: string) => (await shell.run(`ssh n1 sudo sh ${bundle}/install.sh`, { exit: 1 })).err;
 
 step(`${LAST_VERSION} installs a site, and revokes a certificate and a token`, async () => {
-  await removeSite();
   offerStore();
   await installPackage(LAST_VERSION);
   const keys = yamlIn(INSTALL);
