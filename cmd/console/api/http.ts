@@ -1,4 +1,5 @@
 // Sends requests to the gateway. Paths are relative (`v1/status`), so the console also works under a path prefix.
+import { concurrencyLimit } from './concurrency-limit.ts';
 import { storedToken } from './session.ts';
 
 /** Dispatched on `window` when a request is refused, which may mean that the session has ended. */
@@ -6,6 +7,12 @@ export const REFUSED_EVENT = 'ledgerline:refused';
 
 /** How long an aborted request may still wait for its response. oauth2-proxy allows a refresh the same time. */
 export const ABORT_GRACE_MS = 2_000;
+
+/**
+ * A browser opens six connections to a host, and two are left for the polls and the live log. Further requests wait
+ * here, because in the browser's queue an aborted one would use up its grace, and could still be sent.
+ */
+const inTurn = concurrencyLimit(4);
 
 /** The fields of a problem document that the console uses. */
 export interface ProblemDocument {
@@ -56,7 +63,7 @@ export function isTransient({ status }: ProblemDocument): boolean {
 }
 
 /** Resolves with any response. A redirect is not followed, because it leads to the sign-in page of another origin. */
-export function send(path: string, signal?: AbortSignal, headers: Readonly<Record<string, string>> = {}): Promise<Response> {
+export async function send(path: string, signal?: AbortSignal, headers: Readonly<Record<string, string>> = {}): Promise<Response> {
   const token = storedToken();
   const authorization = token === null ? {} : { Authorization: `Bearer ${token}` };
   // With this type, oauth2-proxy responds with 401 instead of starting a sign-in, which would break one in another tab.
@@ -95,7 +102,15 @@ export function isRefusal({ status }: ProblemDocument): boolean {
 
 /** Resolves with a successful response. Rejects with an `ApiError` for any other. */
 export async function request(path: string, signal?: AbortSignal, headers: Readonly<Record<string, string>> = {}): Promise<Response> {
-  const response = await send(path, signal, headers);
+  return successful(await inTurn(signal ?? new AbortController().signal, () => send(path, signal, headers)));
+}
+
+/** Like `getJson`, but does not wait behind the requests of views, so that slow reads cannot hide an outage. */
+export async function pollJson<T>(path: string, signal: AbortSignal): Promise<T> {
+  return (await successful(await send(path, signal))).json();
+}
+
+async function successful(response: Response): Promise<Response> {
   if (response.ok) return response;
   const problem = await readProblem(response);
   if (isRefusal(problem)) dispatchEvent(new Event(REFUSED_EVENT));

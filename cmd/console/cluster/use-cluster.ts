@@ -1,7 +1,7 @@
 // Polls the cluster's status once for the whole page, so that the header and the cluster view always agree.
 import type { ClusterStatus } from '@ledgerline/client';
 import { useEffect, useRef, useState } from 'preact/hooks';
-import { getJson, type ProblemDocument } from '../api/http.ts';
+import { type ProblemDocument, pollJson } from '../api/http.ts';
 import { useResource } from '../api/use-resource.ts';
 import type { Tone } from '../ui/page.tsx';
 import { type Health, healthOf, type StatusSample } from './health.ts';
@@ -24,7 +24,7 @@ export interface ClusterState {
 }
 
 export function poll<T>(path: string, signal: AbortSignal): Promise<T> {
-  return getJson<T>(path, AbortSignal.any([signal, AbortSignal.timeout(TIMEOUT_MS)]));
+  return pollJson<T>(path, AbortSignal.any([signal, AbortSignal.timeout(TIMEOUT_MS)]));
 }
 
 export function useCluster(): ClusterState {

@@ -8,6 +8,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Ledgerline } from '@ledgerline/client';
 import type { Browser, Page } from 'playwright-core';
 import { accessibilityViolations, openBrowser } from '../../support/browser.ts';
+import { FaultyLink } from '../../support/faulty-link.ts';
 import { startNginx } from '../../support/nginx.ts';
 import { blockIn } from '../../support/page.ts';
 import { needs } from '../../support/prerequisites.ts';
@@ -152,7 +153,9 @@ describe('the console behind oauth2-proxy', { skip: needs('Chromium', 'oauth2-pr
   });
 
   test('a session survives concurrent and abandoned requests while its refresh token rotates', async (t) => {
-    await site.startProxy(t, '--cookie-refresh=2s');
+    const link = await FaultyLink.to(t, Number(new URL(site.gatewayUrl).port));
+    link.latencyMs = 150;
+    await site.startProxy(t, '--cookie-refresh=2s', `--upstream=http://127.0.0.1:${link.port}`);
     await signIn('max');
     await heading('Went through').waitFor();
     const statuses: number[] = [];
@@ -163,8 +166,8 @@ describe('the console behind oauth2-proxy', { skip: needs('Chromium', 'oauth2-pr
     t.after(() => {
       site.issuer.onTokenResponse = undefined;
     });
-    // Each search sends several requests, and abandons those of the previous one.
-    await page.evaluate("window.searches = setInterval(() => { location.hash = '#/?q=' + Math.random(); }, 300)");
+    // Each search sends several requests, and abandons those of the previous one. The link cannot keep up.
+    await page.evaluate("window.searches = setInterval(() => { location.hash = '#/?q=' + Math.random(); }, 200)");
     await until('four refreshes, or a failed one', () => statuses.length >= 4 || statuses.includes(400));
     assert.deepEqual(new Set(statuses), new Set([200]));
     await page.evaluate(`clearInterval(searches); location.hash = '${PAYMENT}'`);
