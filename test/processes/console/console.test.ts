@@ -205,6 +205,15 @@ describe('the console', { skip: needs('Chromium', 'curl') }, () => {
     expectedFailures.push(/ERR_FAILED/);
   });
 
+  test('the status is polled while the reads of a search hang', async () => {
+    let hung = 0;
+    await page.route(/v1\/(keys|accounts|holds)/, () => void hung++);
+    await open('?q=invoice-4711');
+    for (let count = 0; count < 3; count++) await page.waitForResponse(/v1\/status/);
+    await page.unrouteAll();
+    assert.equal(hung, 4);
+  });
+
   test('a bare number gives a link to the offset, and no verdict', async () => {
     await open('?q=3');
     const link = page.getByRole('link', { name: 'The transaction at this offset in partition 1' });
