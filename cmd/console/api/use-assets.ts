@@ -14,6 +14,8 @@ export type AssetOf = (id: string) => string | undefined;
 /** The accounts of a group have the same asset, like those of a leg. Earlier groups are resolved first. */
 export function useAssets(partition: number, groups: readonly (readonly string[])[], known: readonly Assets[] = []): AssetOf {
   const assets = useMemo(() => new Map<string, string | undefined>(), [partition]);
+  const reads = useMemo(() => new AbortController(), [partition]);
+  useEffect(() => () => reads.abort(), [reads]);
   const [round, setRound] = useState({ isRunning: false });
   for (const [id, asset] of known.flatMap((some) => Object.entries(some ?? {}))) assets.set(id, asset);
   const missing = new Set<string>();
@@ -28,7 +30,8 @@ export function useAssets(partition: number, groups: readonly (readonly string[]
     if (assets.size > CACHED_ACCOUNTS_MAX) assets.clear();
     setRound({ isRunning: true });
     // A decline can name an account that does not exist, and a scoped user may not read every account.
-    const read = (id: string) => getJson<Account>(accountPath(id, '', { partition })).catch(ignoring('NOT_FOUND', 'FORBIDDEN'));
+    const read = (id: string) =>
+      getJson<Account>(accountPath(id, '', { partition }), reads.signal).catch(ignoring('NOT_FOUND', 'FORBIDDEN'));
     const load = async (id: string) => assets.set(id, (await read(id))?.asset);
     void Promise.allSettled([...missing].map(load)).then((results) => {
       setRound({ isRunning: true });

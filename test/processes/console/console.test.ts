@@ -214,6 +214,14 @@ describe('the console', { skip: needs('Chromium', 'curl') }, () => {
     assert.equal(hung, 4);
   });
 
+  test('the read of an asset that hangs ends with its view', async (t) => {
+    const isAssetRead = (request: Request) => request.url().includes('/v1/accounts/-?');
+    await page.route(/v1\/accounts\/-\?/, () => undefined);
+    t.after(() => page.unrouteAll());
+    await Promise.all([page.waitForRequest(isAssetRead), open('?q=invoice-4712')]);
+    await Promise.all([page.waitForEvent('requestfailed', isAssetRead), searchFor('invoice-4713')]);
+  });
+
   test('a bare number gives a link to the offset, and no verdict', async () => {
     await open('?q=3');
     const link = page.getByRole('link', { name: 'The transaction at this offset in partition 1' });
