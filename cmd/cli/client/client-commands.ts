@@ -97,7 +97,7 @@ export const TAIL = command('tail', 'Print the committed log up to its current e
     describe: 'Add the assets of legs and holds, and print their amounts as decimals (default for a table on a terminal)',
   },
   node: NODE,
-  partition: text('Partition, from 1 (default: that of --after, or 1)'),
+  partition: text('Partition, from 1 (default: that of --after, or 1 if no other is in use)'),
   ...TIME_ZONE,
 });
 export type TailArguments = ArgumentsOf<typeof TAIL>;

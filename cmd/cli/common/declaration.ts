@@ -5,8 +5,8 @@ import { type ExitCode, usageError } from '../../shared/exit.ts';
 import { noticesOf, RETIRED_FLAGS, RETIRED_VARIABLES, type RetiredVariable } from '../../shared/retired-names.ts';
 import { checkNotNegated, checkSingle } from './argument-checks.ts';
 import type { CommandContext, Context } from './context.ts';
-import { isConnectionFlag, parseTimeZone } from './flags.ts';
-import { commandWithoutPartition } from './omitted-partitions.ts';
+import { isConnectionFlag, PARTITION, parseTimeZone } from './flags.ts';
+import { commandWithoutPartition, describeDefaultPartition } from './omitted-partitions.ts';
 
 /** The arguments and the context that are passed to every command declaration. */
 export interface CommandHost {
@@ -86,6 +86,7 @@ export function route<D extends Declaration>(
     for (const { name, type } of retiredOf(RETIRED_FLAGS, host, usage)) parser.option(name, { type, hidden: true, global: false });
     for (const [name, flag] of Object.entries(flags)) {
       if (positionals.includes(name)) parser.positional(name, flag as PositionalOptions);
+      else if (flag === PARTITION) parser.option(name, { ...flag, ...describeDefaultPartition(fullName(host, usage)) });
       else parser.option(name, subgroup ? { ...flag, global: false } : flag);
     }
     // The help prints its headings in the order of their declaration.
@@ -130,11 +131,11 @@ export function group(usage: string, summary: string, routes: readonly NamedComm
 }
 
 function below(host: CommandHost, usage: string): CommandHost {
-  return { ...host, parents: `${host.parents ?? ''}${nameIn(usage)} ` };
+  return { ...host, parents: `${fullName(host, usage)} ` };
 }
 
-function retiredOf<Name extends RetiredVariable>(names: readonly Name[], { parents = '' }: CommandHost, usage: string): Name[] {
-  return names.filter(({ commands }) => commands.includes(parents + nameIn(usage)));
+function retiredOf<Name extends RetiredVariable>(names: readonly Name[], host: CommandHost, usage: string): Name[] {
+  return names.filter(({ commands }) => commands.includes(fullName(host, usage)));
 }
 
 function reportRetired(argv: Readonly<Record<string, unknown>>, host: CommandHost, usage: string): void {
@@ -144,6 +145,10 @@ function reportRetired(argv: Readonly<Record<string, unknown>>, host: CommandHos
     ...retiredOf(RETIRED_VARIABLES, host, usage).flatMap((variable) => noticesOf(variable, env[variable.name])),
   ];
   for (const notice of notices) streams.err(`ledgerline: ${notice}\n`);
+}
+
+function fullName({ parents = '' }: CommandHost, usage: string): string {
+  return parents + nameIn(usage);
 }
 
 function nameIn(usage: string): string {

@@ -13,6 +13,12 @@ const COVERING_COMMANDS = ['accounts transaction', 'grants revoke'];
 /** An earlier run with the same key may have committed in partition 1. */
 const KEYED_WRITES = ['accounts close-period', 'grants set'];
 
+/** How the help describes the default of `--partition`, unless that is always partition 1. */
+export function describeDefaultPartition(command: string): { readonly defaultDescription?: string } {
+  if (TARGETED_COMMANDS.includes(command)) return {};
+  return { defaultDescription: COVERING_COMMANDS.includes(command) ? 'all partitions' : '1 if no other is in use' };
+}
+
 /** The name of the command, if the user has not chosen its partition. `words` are the raw arguments. */
 export function commandWithoutPartition(argv: Readonly<Record<string, unknown>>, words: readonly string[]): string | undefined {
   const command = [argv._].flat().join(' ');

@@ -147,13 +147,13 @@ function flagsText(flags: readonly (readonly [string, Options])[]): string {
 }
 
 /** A description may end with `(VARIABLE)`, `(default: …)` or `(VARIABLE; default …)`. */
-function meaningOf(name: string, { describe, default: value }: Options): string {
+function meaningOf(name: string, { describe, default: value, defaultDescription }: Options): string {
   if (describe === undefined) throw new Error(`describe the argument ${name}`);
   const [, meaning = describe, variable, described] =
     /^(.*) \((?=LEDGERLINE_|default)(LEDGERLINE_\w+)?(?:; )?(?:default:? (.*))?\)$/.exec(describe) ?? [];
   const applied = value === undefined || value === false || String(value) === '' ? undefined : String(value);
-  const fallback = applied ?? described;
-  const isLiteral = applied !== undefined || /^(?!all$|never$|detected$|unchecked$)\S+$/.test(described ?? '');
+  const fallback = defaultDescription ?? applied ?? described;
+  const isLiteral = fallback === applied || /^(?!all$|never$|detected$|unchecked$)\S+$/.test(fallback ?? '');
   return [
     prose(meaning.replace(/[;,] repeatable$/, '')),
     ...(fallback === undefined ? [] : [`Default: ${isLiteral ? `\`${fallback}\`.` : prose(fallback)}`]),

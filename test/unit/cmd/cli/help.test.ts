@@ -72,6 +72,20 @@ describe('ledgerline --help', () => {
     }
   });
 
+  test('states what a command does without --partition', async () => {
+    for (const [line, expected] of [
+      ['transfer', '"1"'],
+      ['accounts open', '"1"'],
+      ['accounts transaction', 'all partitions'],
+      ['grants revoke', 'all partitions'],
+      ['accounts statement', '1 if no other is in use'],
+      ['snapshot now', '1 if no other is in use'],
+    ] as const) {
+      const help = (await commandInProcess([...line.split(' '), '--help'])).out.replace(/\s+/g, ' ');
+      assert.equal(/ --partition Partition .*?\[default: (.*?)\]/.exec(help)?.[1], expected, line);
+    }
+  });
+
   test('lists the subcommands of a command under one heading', async () => {
     assert.deepEqual(await sectionsOf('backup', '--help'), ['Commands: backup backup backup']);
   });
