@@ -14,3 +14,8 @@ export interface Partition extends SourcePartition {
   /** All partitions share it. For each step of a saga that must not be replayed, the `PARTITION:KEY` of the cause. */
   readonly blockedSteps: Map<string, string>;
 }
+
+/** The last offset of the source that is known to be committed. The restored log proves those up to the fork. */
+export function provenOffsetOf({ old, fork }: Partition): number {
+  return Math.max(fork, old.provenOffset);
+}

@@ -7,7 +7,7 @@ import type { ReconcileContext } from './context.ts';
 import { blockerOf, isObstacle } from './finding.ts';
 import { transactionText } from './finding-text.ts';
 import { keyText, NO_EXCLUSIONS } from './keys.ts';
-import type { Partition } from './partition.ts';
+import { type Partition, provenOffsetOf } from './partition.ts';
 import type { Source } from './sources.ts';
 
 /** A plan names this many transactions to replay. A run without `--apply` lists all. */
@@ -88,7 +88,9 @@ export async function confirm(plans: readonly Plan[], { hasTarget, laterClusters
   const writing = plans.filter((plan) => lastWriteOf(plan) > 0);
   const risks = writing
     .filter((plan) => lastWriteOf(plan) > plan.partition.old.provenOffset)
-    .map(({ partition: { old } }) => `the offsets after ${old.provenOffset} of partition ${old.partition} may never have committed`);
+    .map(
+      ({ partition }) => `the offsets after ${provenOffsetOf(partition)} of partition ${partition.old.partition} may never have committed`,
+    );
   const remedies = risks.length > 0 ? ['add the directories of other old nodes if any exist'] : [];
   if (hasTarget && writing.length > 0) {
     risks.push('this plan could repeat the mistake that the recovery target has undone');

@@ -7,7 +7,7 @@ import type { ReconcileContext } from './context.ts';
 import { blockerOf, type Finding } from './finding.ts';
 import { keyOf, keyText } from './keys.ts';
 import type { OldLog } from './old-log.ts';
-import type { Partition } from './partition.ts';
+import { type Partition, provenOffsetOf } from './partition.ts';
 import { UNSEEN_DEPENDENCE } from './plan.ts';
 import type { Applied } from './replay-sender.ts';
 
@@ -136,7 +136,7 @@ export class Summary {
         ? 'the source holds every commit'
         : "the source may lack later commits: the services' records must supply the last seconds",
     );
-    const proven = Math.max(fork, old.provenOffset);
+    const proven = provenOffsetOf(this.partition);
     if (old.lastOffset > proven) lines.push(`the offsets after ${proven} are not proven to be committed`);
     if (this.#answers > 0)
       lines.push(`answers of transact without writes: ${this.#answers}. Once such a key is voided, its retry gets VOID instead`);

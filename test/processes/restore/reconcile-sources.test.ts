@@ -70,7 +70,11 @@ test('the uncommitted void of a deposed leader does not take the key of a paymen
 
   const deposed = old.dataDirectory(leader);
   const { cluster } = await restorePaused(context, early);
-  assert.match((await commandsOf(cluster).run('reconcile', deposed, '--apply')).err, /plan: void 1:paid.*may never have committed/s);
+  // The directory alone proves nothing, but the restored log has its first transaction.
+  assert.match(
+    (await commandsOf(cluster).run('reconcile', deposed, '--apply')).err,
+    /plan: void 1:paid.*the offsets after 1 of partition 1 may never have committed/s,
+  );
   for (const other of [archive, old.dataDirectory(others[0] ?? '')]) {
     const { transactions } = await reconcile(cluster, deposed, other, '--apply');
     assert.deepEqual(
