@@ -52,10 +52,14 @@ class ClientTest(unittest.TestCase):
     def pay(self, key: str, **fields: Any) -> Receipt:
         return self.ledger.transfer(key=key, **{"from_": "bank", "to": self.account, "amount": 1, **fields})
 
-    def test_the_readme_example_pays(self) -> None:
+    def test_the_readme_example_pays_after_a_refused_request_is_corrected(self) -> None:
         example = (Path(__file__).parents[1] / "README.md").read_text().split("```")[1].removeprefix("python")
+        example = example.replace("http://127.0.0.1:7400", self.server.url)
+        with self.assertRaises(Unsettled) as refused:
+            exec(example.replace('to="shop", amount=1200', 'to="bank", amount=1200'), {})
+        self.assertEqual((refused.exception.code, refused.exception.key), ("INVALID", "order-17"))
         with redirect_stdout(io.StringIO()) as output:
-            exec(example.replace("http://127.0.0.1:7400", self.server.url), {})
+            exec(example, {})
         self.assertEqual(output.getvalue(), "[1200, 450, 10, 10, -300]\n")
 
     def test_a_budget_is_set_and_removed_but_none_does_not_lift_it(self) -> None:
