@@ -173,6 +173,18 @@ test('with --tls a client needs the printed variables to connect, and --keep pre
   const byCertificate = await new HttpClient(http, tls).get('/v1/caller', { host: 'localhost' });
   assert.deepEqual(byCertificate.json, { name: 'operator', role: 'admin' });
 
+  await context.test('a scoped caller gets its credentials from the directory, as docs/grants.md describes', async () => {
+    const [certs, caller] = [join(directory, 'certs'), { name: 'cards', role: 'scoped' }];
+    await commandInProcess(['certs', 'issue', 'cards', '--role', 'scoped', '--dir', certs]);
+    const issued = { ca: tls.ca, certificate: join(certs, 'cards.crt'), key: join(certs, 'cards.key') };
+    assert.deepEqual((await new HttpClient(http, issued).get('/v1/caller')).json, caller);
+    const tokens = join(directory, 'tokens.txt');
+    const { out } = await commandInProcess(['gateway', 'token', 'create', 'cards', '--role', 'scoped', '--tokens', tokens]);
+    const byToken = () => new HttpClient(http, { ca: tls.ca }).get('/v1/caller', { authorization: `Bearer ${out.trim()}` });
+    await until('the gateway reloads its tokens', async () => (await byToken()).status === 200);
+    assert.deepEqual((await byToken()).json, caller);
+  });
+
   const [, byHand = ''] = /^ {2}n1: {2}(.*)$/m.exec(text) ?? [];
   const checked = spawnSync('sh', ['-c', `${byHand} --check-config`], { env: { ...process.env, ...env }, encoding: 'utf8' });
   assert.equal(checked.status, 0, `${checked.stdout}${checked.stderr}`);

@@ -57,6 +57,7 @@ test('commands.md: the month-end commands report February in Berlin, and close n
   await shell.run(page.next('ledgerline accounts close-period'));
   assert.equal((await accounts.totals()).closedBefore, undefined);
   assert.match((await shell.run(page.next('ledgerline accounts tree'))).out, /^shop,.*,3\.00\b/m);
+  assert.deepEqual((await shell.run(page.next('ledgerline accounts statement'))).out.match(/\S+:30Z/g), ['2025-01-31T23:30Z']);
   page.end();
 });
 
