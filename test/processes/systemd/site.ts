@@ -104,7 +104,6 @@ step('the upgrade is rolled back under payments', async () => {
   await checkVersion(LAST_VERSION);
   await checkPaidOnce();
   await checkDelivered();
-  delivered.length = 0;
 });
 
 step('the first installation gives a healthy cluster', async () => {

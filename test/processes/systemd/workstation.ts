@@ -46,6 +46,8 @@ export const site: Record<string, unknown> = {};
 export const delivered: string[] = [];
 /** The offset of each acknowledged key. */
 export const paid = new Map<string, number>();
+/** The webhook starts at the time of its installation, so it need not send the payments before its first check. */
+let paidBeforeWebhook: number | undefined;
 let hasFailed = false;
 after(() => cleanups.run());
 
@@ -120,11 +122,25 @@ export async function checkPaidOnce(): Promise<void> {
   for (const [key, offset] of paid) assert.equal((await pay(ledger, key)).offset, offset, key);
 }
 
+/** Makes a payment, waits for both feeds, and compares their keys and offsets with the acknowledged ones. */
 export async function checkFeeds(): Promise<void> {
   const [pool, key] = [postgres.pool(), `pay:${paid.size}`];
+  paidBeforeWebhook ??= paid.size;
   await underPayments(async () => {});
-  await until('the webhook delivers', () => delivered.some((body) => body.includes(`"${key}"`)));
-  await until('the mirror copies', async () => (await pool.query('SELECT FROM ledger.transactions WHERE key = $1', [key])).rowCount === 1);
+
+  // A restore sends a key again with a new offset, so the latest event counts.
+  const sent = () => new Map(delivered.map((body) => JSON.parse(body).data).map((event) => [event.key, Number(event.offset)]));
+  await until('the webhook delivers', () => sent().get(key) === paid.get(key));
+  const [expected, offsets] = [[...paid].slice(paidBeforeWebhook), sent()];
+  assert.deepEqual(
+    expected.map(([each]) => [each, offsets.get(each)]),
+    expected,
+  );
+
+  const query = `SELECT key, log_offset::integer FROM ledger.transactions WHERE key ~ '^pay:[0-9]+$' ORDER BY log_offset`;
+  const copied = async () => (await pool.query<[string, number]>({ text: query, rowMode: 'array' })).rows;
+  await until('the mirror copies', async () => new Map(await copied()).get(key) === paid.get(key));
+  assert.deepEqual(await copied(), [...paid]);
 }
 
 export const loseDisk = (host: string) => shell.run(`ssh ${host} 'sudo systemctl stop ledgerline && sudo rm -rf /var/lib/ledgerline*'`);
@@ -184,4 +200,6 @@ export async function removeSite(): Promise<void> {
   await onEach('sudo systemctl stop "ledgerline*" && sudo rm -rf n? left /{etc,var/lib,var/log,etc/systemd/system{,/*.wants}}/ledgerline*');
   await shell.run('rm -rf site');
   paid.clear();
+  delivered.length = 0;
+  paidBeforeWebhook = undefined;
 }
