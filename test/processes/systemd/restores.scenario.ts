@@ -60,6 +60,8 @@ const archiveAll = (name: string) =>
   asOperator(`set -a; . ./s3.env; ledgerline backup save s3://ledgerline/${name} --key-file site/secrets/archive.key`);
 const keysIn = async (table: string) => (await postgres.pool().query(`SELECT key FROM ledger.${table}`)).rows.map(({ key }) => key);
 const lostKeys: string[] = [];
+/** The offset of the replayed capture, which `checkPaidOnce` cannot resend as a transfer. */
+const captures = new Map<string, number>();
 const CHARGE = { from: 'wallets:alice', to: 'shop' };
 const PAYMENT = { path: 'transfers', body: { ...CHARGE, amount: '1' } };
 const HOLD = 'pay:hold';
@@ -232,6 +234,7 @@ step('one command replays the surviving disk, and the service resubmits what no 
   const { out } = await shell.run(REPLAY, { exit: 9 });
   assert.match(out, new RegExp(`\\b${lostKeys.length + 2} replayed.*records must supply`, 's'));
   assert.equal(await resubmit('pay:capture', { path: 'captures', body: { hold: HOLD } }), true);
+  captures.set('pay:capture', paid.get('pay:capture') ?? assert.fail());
   paid.delete('pay:capture');
   for (const key of lostKeys) assert.equal(await resubmit(key, PAYMENT), true, key);
   assert.equal(await resubmit(lastKey, PAYMENT), false);
@@ -255,6 +258,6 @@ step('after reconciliation, the bundles resume the cluster with every cent right
   assert.deepEqual(balances, [paid.size + 1, 15_000 - paid.size - 1, 0].map(BigInt));
   await ledger.accounts().reverse({ key: 'refund', of: 'pay:capture' });
   await checkPaidOnce();
-  await checkFeeds();
+  await checkFeeds(captures);
   await stream.check(ledger);
 });

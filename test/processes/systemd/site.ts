@@ -117,6 +117,8 @@ step('the first installation gives a healthy cluster', async () => {
 step('gateways and feeds are added, and a second installation restarts nothing', async () => {
   edit(feeds);
   const token = (await asOperator('ledgerline gateway token create till --role writer')).out.trim();
+  // This fixes the webhook's start, so it must send every payment.
+  await shell.run(INIT);
   await underPayments(async () => {
     assert.doesNotMatch(await apply(), /started ledgerline\.service/);
     assert.doesNotMatch(await apply(), /started/);
@@ -231,6 +233,7 @@ step('a node that lost its disk is replaced', async () => {
     for (const command of commandsIn(readPage(MEMBERS))) await asOperator(command);
   });
   await checkPaidOnce();
+  await checkFeeds();
 });
 
 step('after the loss of all disks, only a restore of the latest archive starts a ledger', async () => {

@@ -46,8 +46,6 @@ export const site: Record<string, unknown> = {};
 export const delivered: string[] = [];
 /** The offset of each acknowledged key. */
 export const paid = new Map<string, number>();
-/** The webhook starts at the time of its installation, so it need not send the payments before its first check. */
-let paidBeforeWebhook: number | undefined;
 let hasFailed = false;
 after(() => cleanups.run());
 
@@ -122,25 +120,23 @@ export async function checkPaidOnce(): Promise<void> {
   for (const [key, offset] of paid) assert.equal((await pay(ledger, key)).offset, offset, key);
 }
 
-/** Makes a payment, waits for both feeds, and compares their keys and offsets with the acknowledged ones. */
-export async function checkFeeds(): Promise<void> {
+/** Makes a payment, waits for both feeds, and compares their keys and offsets with `paid` and with `others`. */
+export async function checkFeeds(others: ReadonlyMap<string, number> = new Map()): Promise<void> {
   const [pool, key] = [postgres.pool(), `pay:${paid.size}`];
-  paidBeforeWebhook ??= paid.size;
   await underPayments(async () => {});
+  const expected = new Map([...paid, ...others]);
+  const isCompared = ([each]: readonly [string, number]): boolean => /^pay:\d+$/.test(each) || others.has(each);
 
   // A restore sends a key again with a new offset, so the latest event counts.
-  const sent = () => new Map(delivered.map((body) => JSON.parse(body).data).map((event) => [event.key, Number(event.offset)]));
+  const events = () => delivered.map((body) => JSON.parse(body).data).map((event) => [event.key, Number(event.offset)] as const);
+  const sent = () => new Map(events().filter(isCompared));
   await until('the webhook delivers', () => sent().get(key) === paid.get(key));
-  const [expected, offsets] = [[...paid].slice(paidBeforeWebhook), sent()];
-  assert.deepEqual(
-    expected.map(([each]) => [each, offsets.get(each)]),
-    expected,
-  );
+  assert.deepEqual(sent(), expected);
 
-  const query = `SELECT key, log_offset::integer FROM ledger.transactions WHERE key ~ '^pay:[0-9]+$' ORDER BY log_offset`;
-  const copied = async () => (await pool.query<[string, number]>({ text: query, rowMode: 'array' })).rows;
-  await until('the mirror copies', async () => new Map(await copied()).get(key) === paid.get(key));
-  assert.deepEqual(await copied(), [...paid]);
+  const query = { text: 'SELECT key, log_offset::integer FROM ledger.transactions', rowMode: 'array' } as const;
+  const copied = async () => new Map((await pool.query<[string, number]>(query)).rows.filter(isCompared));
+  await until('the mirror copies', async () => (await copied()).get(key) === paid.get(key));
+  assert.deepEqual(await copied(), expected);
 }
 
 export const loseDisk = (host: string) => shell.run(`ssh ${host} 'sudo systemctl stop ledgerline && sudo rm -rf /var/lib/ledgerline*'`);
@@ -201,5 +197,4 @@ export async function removeSite(): Promise<void> {
   await shell.run('rm -rf site');
   paid.clear();
   delivered.length = 0;
-  paidBeforeWebhook = undefined;
 }
