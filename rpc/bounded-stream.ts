@@ -1,24 +1,35 @@
 // Backpressure in bytes for a gRPC stream; grpc-js itself only counts messages (sixteen, of any size). Also throttles a
 // stream whose client has exceeded its rate limit.
 import type { Writable } from 'node:stream';
-import { STREAM_UNSENT_BYTES_MAX } from '../consensus/vocabulary/limits.ts';
+import { CLIENT_STREAM_UNSENT_BYTES } from '../consensus/vocabulary/limits.ts';
 
 /** Returns the milliseconds until more may be sent, or 0 if sending may continue. */
 export type Throttle = () => number;
 
-/** Accepts messages until `STREAM_UNSENT_BYTES_MAX` bytes are buffered. A single message of any size is accepted. */
+/** Receives the bytes that were written to a stream and are not yet sent, whenever they change. */
+export type ReportUnsent = (bytes: number) => void;
+
+interface WriterOptions {
+  /** Called when `isBlocked` becomes false, and never from inside `write`. */
+  readonly onWritable: () => void;
+  readonly reportUnsent: ReportUnsent;
+  readonly throttle?: Throttle;
+}
+
+/** Accepts messages until `CLIENT_STREAM_UNSENT_BYTES` bytes are buffered. A single message of any size is accepted. */
 export class BoundedWriter {
   readonly #stream: Writable;
   readonly #onWritable: () => void;
+  readonly #reportUnsent: ReportUnsent;
   readonly #throttle: Throttle;
   #unsentBytes = 0;
   #isFull = false;
   #isThrottled = false;
 
-  /** `onWritable` is called when `isBlocked` becomes false, and never from inside `write`. */
-  constructor(stream: Writable, onWritable: () => void, throttle: Throttle = () => 0) {
+  constructor(stream: Writable, { onWritable, reportUnsent, throttle = () => 0 }: WriterOptions) {
     this.#stream = stream;
     this.#onWritable = onWritable;
+    this.#reportUnsent = reportUnsent;
     this.#throttle = throttle;
   }
 
@@ -37,8 +48,9 @@ export class BoundedWriter {
   write(message: Buffer): void {
     const { length } = message;
     this.#unsentBytes += length;
+    this.#reportUnsent(this.#unsentBytes);
     const canWrite = this.#stream.write(message, () => this.#handleSent(length));
-    this.#isFull = !canWrite || this.#unsentBytes >= STREAM_UNSENT_BYTES_MAX;
+    this.#isFull = !canWrite || this.#unsentBytes >= CLIENT_STREAM_UNSENT_BYTES;
     const delayMs = this.#isThrottled ? 0 : this.#throttle();
     if (delayMs === 0) return;
     this.#isThrottled = true;
@@ -50,7 +62,8 @@ export class BoundedWriter {
 
   #handleSent(bytes: number): void {
     this.#unsentBytes -= bytes;
-    if (!this.#isFull || this.#unsentBytes >= STREAM_UNSENT_BYTES_MAX || this.#stream.writableNeedDrain) return;
+    this.#reportUnsent(this.#unsentBytes);
+    if (!this.#isFull || this.#unsentBytes >= CLIENT_STREAM_UNSENT_BYTES || this.#stream.writableNeedDrain) return;
     this.#isFull = false;
     if (!this.#isThrottled) this.#onWritable();
   }

@@ -346,7 +346,7 @@ export const LEADER_LOOKUP_MS = 200;
 export const LEADER_LOOKUPS_MAX = 10_000;
 /**
  * Maximum memory that stalled clients may occupy on a node, in incomplete messages and unread responses. That is enough
- * for 128 readers that have all stopped reading.
+ * for about 128 readers that have all stopped reading.
  */
 export const CLIENTS_HELD_BYTES_MAX = 64 * MiB;
 /** Maximum size of any request except a submit, a state read or a tail. */
@@ -386,11 +386,13 @@ export const CLIENT_STREAM_BYTES_MAX = 16 * MiB;
 export const CLIENT_STREAM_TRANSACTIONS_MAX = 64 * KiB;
 /** Maximum results in one response of a submit stream. */
 export const CLIENT_RESPONSE_RESULTS_MAX = 4 * KiB;
-/**
- * Maximum bytes buffered for a stream whose receiver is slow: enough to send one read while the next is in progress. A
- * single message may be larger.
- */
+/** Maximum bytes buffered for a peer that is slow. A single message may be larger. */
 export const STREAM_UNSENT_BYTES_MAX = 512 * KiB;
+/**
+ * The buffered bytes at which the stream of a slow client accepts no further message. It lies between one read and two,
+ * so the stream sends one while the next is in progress, and never holds a third.
+ */
+export const CLIENT_STREAM_UNSENT_BYTES = 384 * KiB;
 /** Maximum bytes of entries that are read and sent to a reader at a time. */
 export const TAIL_READ_BYTES_MAX = 256 * KiB;
 /** Number of encoded tail messages that are cached, so that readers at the end of the log share them. */

@@ -239,7 +239,7 @@ export class ClientServer {
 
   #addServices(): void {
     this.#health.addTo(this.#server, () => this.#updateHealth());
-    if (this.#options.loadReflector !== undefined) addReflection(this.#server, this.#options.loadReflector);
+    if (this.#options.loadReflector !== undefined) addReflection(this.#server, this.#options.loadReflector, this.#held);
     const reads: Record<client.StreamedMethod, UnaryHandler<UnaryCall>> = {
       lookup: this.#readHandler('lookup', lookUp),
       committedOffset: this.#handler('committedOffset', calls.readCommittedOffset),
@@ -336,6 +336,7 @@ export class ClientServer {
     stream = create({
       node: () => this.#nodeFor(call),
       client: usage,
+      reportUnsent: this.#held.reporterOf(call),
       schedulerOf: this.#reads.of(call, usage.reads).schedulerOf,
       failed: (failure) => this.#logFailure(failure, call.getPeer(), name),
       ended: () => {

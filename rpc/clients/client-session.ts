@@ -3,6 +3,7 @@
 import { type ClientHello, commonProtocol, PROTOCOL_MAX, PROTOCOL_MIN, type ServerHello } from '#protocol';
 import type { NodeService, PartitionService } from '../../consensus/ports/service.ts';
 import { FEW_TRANSACTIONS_BYTES_MAX } from '../../consensus/vocabulary/limits.ts';
+import type { ReportUnsent } from '../bounded-stream.ts';
 import type { ClientUsage } from '../limits/client-usage.ts';
 import { VERSION } from '../version.ts';
 import { CallFailure } from './call-failure.ts';
@@ -67,6 +68,8 @@ export interface StreamOptions {
   readonly node: () => NodeService;
   readonly client: ClientUsage;
   readonly schedulerOf: SchedulerOf;
+  /** Charges the stream's unsent messages to the memory limit of all clients. */
+  readonly reportUnsent: ReportUnsent;
   /** The stream was closed because the client sent something invalid, or because of a failure on this node. */
   readonly failed: (failure: CallFailure) => void;
   /** Called once, however the stream ended. */

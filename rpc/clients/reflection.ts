@@ -3,7 +3,8 @@
 import type { MethodDefinition, Server, ServerDuplexStream } from '@grpc/grpc-js';
 import { holdOneMessage } from '@ledgerline/client/internal';
 import { ledgerService } from '#protocol';
-import { BoundedWriter } from '../bounded-stream.ts';
+import { BoundedWriter, type ReportUnsent } from '../bounded-stream.ts';
+import type { HeldMemory } from '../limits/held-memory.ts';
 import { failureOf, statusOf } from './call-failure.ts';
 
 /** Like the ledger's bidirectional stream, it passes raw bytes. */
@@ -16,10 +17,10 @@ export const reflectionService = { v1: method('v1'), v1alpha: method('v1alpha') 
 /** Loads rpc/reflection/reflector.ts. */
 export type LoadReflector = () => Promise<{ readonly reflect: (request: Buffer) => Buffer }>;
 
-export function addReflection(server: Server, load: LoadReflector): void {
+export function addReflection(server: Server, load: LoadReflector, held: HeldMemory): void {
   const handle = (call: ServerDuplexStream<Buffer, Buffer>): void => {
     load().then(
-      ({ reflect }) => serve(call, reflect),
+      ({ reflect }) => serve(call, reflect, held.reporterOf(call)),
       (cause: unknown) => call.emit('error', statusOf(failureOf(cause))),
     );
   };
@@ -27,9 +28,9 @@ export function addReflection(server: Server, load: LoadReflector): void {
 }
 
 /** Answers each request. The stream is paused while the client does not read the responses. */
-function serve(call: ServerDuplexStream<Buffer, Buffer>, reflect: (request: Buffer) => Buffer): void {
+function serve(call: ServerDuplexStream<Buffer, Buffer>, reflect: (request: Buffer) => Buffer, reportUnsent: ReportUnsent): void {
   if (call.cancelled) return;
-  const writer = new BoundedWriter(call, () => call.resume());
+  const writer = new BoundedWriter(call, { onWritable: () => call.resume(), reportUnsent });
   holdOneMessage(call);
   call.on('end', () => call.end());
   call.on('data', (request: Buffer) => {

@@ -30,11 +30,11 @@ export class ResponseStream {
     this.#call = call;
     this.#options = options;
     this.#producer = producer;
-    this.#writer = new BoundedWriter(
-      call,
-      () => producer.resume(),
-      () => options.client.reads.waitMs(),
-    );
+    this.#writer = new BoundedWriter(call, {
+      onWritable: () => producer.resume(),
+      reportUnsent: options.reportUnsent,
+      throttle: () => options.client.reads.waitMs(),
+    });
     call.on('cancelled', () => this.#end());
     call.on('close', () => this.#end());
   }

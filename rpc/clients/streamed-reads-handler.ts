@@ -75,6 +75,8 @@ export class StreamedReadsHandler {
   readonly #open = new Map<number, StreamedCall>();
   #unsent: StreamedReply[] = [];
   #unsentBytes = 0;
+  /** The bytes that were written to the stream, and that it has not sent yet. */
+  #writtenBytes = 0;
   #isHalfClosed = false;
   #hasEnded = false;
 
@@ -167,7 +169,18 @@ export class StreamedReadsHandler {
     this.#unsentBytes = 0;
     if (replies.length === 0 || this.#hasEnded) return;
     const sent = replies.map(({ id }) => id);
-    this.#stream.write(encodeReadsResponse({ replies }), () => this.#finish(sent));
+    const message = encodeReadsResponse({ replies });
+    const { length } = message;
+    this.#addWritten(length);
+    this.#stream.write(message, () => {
+      this.#addWritten(-length);
+      this.#finish(sent);
+    });
+  }
+
+  #addWritten(bytes: number): void {
+    this.#writtenBytes += bytes;
+    this.#options.reportUnsent(this.#writtenBytes);
   }
 
   #finish(ids: readonly number[]): void {

@@ -3,8 +3,10 @@
 import { constants, type Http2Server, type Http2Session, type ServerHttp2Stream } from 'node:http2';
 import { MESSAGE_BYTES_MAX } from '#protocol';
 import { CLIENT_SUSPEND_MS, CLIENT_WINDOW_BYTES, CLIENTS_HELD_BYTES_MAX } from '../../consensus/vocabulary/limits.ts';
+import type { ReportUnsent } from '../bounded-stream.ts';
 import type { LogRpc } from '../events.ts';
 import { widenSession } from '../server-options.ts';
+import { http2StreamOf } from './base-call.ts';
 import type { ClientUsage, Rates } from './client-usage.ts';
 import type { ConnectedClients } from './connected-clients.ts';
 
@@ -17,16 +19,18 @@ class CallMemory {
   readonly rates: Rates;
   readonly remote: string;
   readonly path: string;
-  readonly #stream: ServerHttp2Stream;
+  readonly stream: ServerHttp2Stream;
   /** Memory of the partially received message: twice its size, because grpc-js copies it once it is complete. */
   partialBytes = 0;
+  /** The handler's unsent responses. grpc-js passes only the first to the HTTP/2 stream, and queues the others. */
+  unsentBytes = 0;
   /** Size of the last complete message, until the handler consumes it. */
   #completeBytes = 0;
 
   readonly #isCompressed: boolean;
 
   constructor(stream: ServerHttp2Stream, about: Pick<CallMemory, 'client' | 'remote' | 'path'> & { readonly isCompressed: boolean }) {
-    this.#stream = stream;
+    this.stream = stream;
     this.#isCompressed = about.isCompressed;
     this.client = about.client;
     this.remote = about.remote;
@@ -37,7 +41,7 @@ class CallMemory {
   /** Returns whether a message is now complete. grpc-js then pauses the stream until the message is consumed. */
   receive(bytes: number): boolean {
     const received = this.partialBytes + 2 * bytes;
-    const isComplete = this.#stream.isPaused();
+    const isComplete = this.stream.isPaused();
     this.partialBytes = isComplete ? 0 : received;
     this.#completeBytes = isComplete ? received / 2 : 0;
     if (this.#isCompressed) this.#completeBytes = Math.min(MESSAGE_BYTES_MAX, this.#completeBytes * COMPRESSION_RATIO_MAX);
@@ -45,12 +49,13 @@ class CallMemory {
   }
 
   get bytes(): number {
-    const { readableLength, writableLength } = this.#stream;
-    return this.partialBytes + (this.#stream.isPaused() ? this.#completeBytes : 0) + readableLength + writableLength;
+    const { readableLength, writableLength } = this.stream;
+    const received = this.partialBytes + (this.stream.isPaused() ? this.#completeBytes : 0) + readableLength;
+    return received + Math.max(writableLength, this.unsentBytes);
   }
 
   end(): void {
-    this.#stream.close(constants.NGHTTP2_ENHANCE_YOUR_CALM);
+    this.stream.close(constants.NGHTTP2_ENHANCE_YOUR_CALM);
   }
 }
 
@@ -63,7 +68,7 @@ interface ClientMemory {
 export class HeldMemory {
   readonly #clients: ConnectedClients;
   readonly #log: LogRpc;
-  readonly #calls = new Set<CallMemory>();
+  readonly #calls = new Map<ServerHttp2Stream, CallMemory>();
   readonly #widened = new WeakSet<Http2Session>();
   /** Total memory of all partially received messages. */
   #partialBytes = 0;
@@ -81,7 +86,7 @@ export class HeldMemory {
       const remote = `${socket?.remoteAddress}:${socket?.remotePort}`;
       const { ':path': path = '', 'grpc-encoding': encoding = 'identity' } = headers;
       const call = new CallMemory(stream, { client: this.#clients.at(remote), remote, path, isCompressed: encoding !== 'identity' });
-      this.#calls.add(call);
+      this.#calls.set(stream, call);
       stream.on('data', (bytes: Buffer) => this.#receive(call, bytes.length, stream.session));
       stream.once('close', () => this.#forget(call));
     });
@@ -93,12 +98,25 @@ export class HeldMemory {
     if (this.#uncheckedBytes >= CLIENTS_HELD_BYTES_MAX / 4) this.enforce();
   }
 
+  /** Returns the function with which the handler of a streaming call reports its unsent responses. */
+  reporterOf(handlerCall: object): ReportUnsent {
+    const stream = http2StreamOf(handlerCall);
+    return (bytes) => {
+      // A handler can start before `watch` has seen its stream.
+      const call = stream && this.#calls.get(stream);
+      if (call === undefined) return;
+      const added = bytes - call.unsentBytes;
+      call.unsentBytes = bytes;
+      if (added > 0) this.count(added);
+    };
+  }
+
   #receive(call: CallMemory, bytes: number, session: Http2Session | undefined): void {
     // Transactions are charged one by one as they are submitted, so the first ones need not wait for the whole message.
     if (call.rates !== call.client.submits) call.rates.countBytes(bytes);
     const before = call.partialBytes;
     if (call.receive(bytes)) this.#widenWindow(session);
-    if (!this.#calls.has(call)) return;
+    if (!this.#calls.has(call.stream)) return;
     this.#partialBytes += call.partialBytes - before;
     if (this.#partialBytes > CLIENTS_HELD_BYTES_MAX) this.enforce();
   }
@@ -111,7 +129,7 @@ export class HeldMemory {
   }
 
   #forget(call: CallMemory): void {
-    if (this.#calls.delete(call)) this.#partialBytes -= call.partialBytes;
+    if (this.#calls.delete(call.stream)) this.#partialBytes -= call.partialBytes;
   }
 
   /**
@@ -122,7 +140,7 @@ export class HeldMemory {
     this.#uncheckedBytes = 0;
     const holders = new Map<ClientUsage, ClientMemory>();
     let total = 0;
-    for (const call of this.#calls) {
+    for (const call of this.#calls.values()) {
       const { bytes } = call;
       const holder = holders.get(call.client) ?? { calls: [], bytes: 0 };
       holders.set(call.client, holder);

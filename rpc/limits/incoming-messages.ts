@@ -3,6 +3,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { status as Status } from '@grpc/grpc-js';
 import { DECOMPRESS_PAUSE_MS, DECOMPRESS_WAITING_MAX } from '../../consensus/vocabulary/limits.ts';
+import { baseCallOf } from './base-call.ts';
 
 export class IncomingMessages {
   #last: Promise<unknown> = Promise.resolve();
@@ -24,27 +25,10 @@ export class IncomingMessages {
   }
 }
 
-/** The private members of a grpc-js call that `patchCall` uses. */
-interface BaseCall {
-  readonly incomingEncoding: string;
-  readonly cancelled: boolean;
-  /** Checks the length prefix of a message before it buffers the message. */
-  readonly decoder: { maxReadMessageLength: number };
-  /** Checked during decompression. */
-  maxReceiveMessageSize: number;
-  decompressMessage: (message: Buffer, encoding: string) => Promise<Buffer> | Buffer;
-}
-
-/**
- * Sets the size limit of one call, and lets `schedule` run its decompressions. Uses private members of grpc-js, which
- * test/unit/rpc/private-apis.test.ts checks.
- */
+/** Sets the size limit of one call, and lets `schedule` run its decompressions. */
 export function patchCall(call: object, bytesMax: number, schedule: (decompress: () => Promise<Buffer>) => Promise<Buffer>): void {
-  // Each interceptor wraps the call of the previous one; the innermost call belongs to grpc-js.
-  let inner: object | undefined = call;
-  while (inner !== undefined && !('decompressMessage' in inner)) inner = Reflect.get(inner, 'nextCall');
-  if (inner === undefined) return;
-  const base = inner as BaseCall;
+  const base = baseCallOf(call);
+  if (base === undefined) return;
   base.decoder.maxReadMessageLength = bytesMax;
   base.maxReceiveMessageSize = bytesMax;
   if (base.incomingEncoding === 'identity') return;

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { Readable, Writable } from 'node:stream';
 import { test } from 'node:test';
 import { encodeDescribeRequest, holdOneMessage } from '@ledgerline/client/internal';
-import { STREAM_UNSENT_BYTES_MAX } from '../../../consensus/vocabulary/limits.ts';
+import { CLIENT_STREAM_UNSENT_BYTES } from '../../../consensus/vocabulary/limits.ts';
 import { BoundedWriter } from '../../../rpc/bounded-stream.ts';
 import { bigEntry, callUnary, HELLO, openTail, worldOf } from '../../support/client-world.ts';
 
@@ -20,19 +20,22 @@ function slowStream() {
   return { stream, take };
 }
 
-for (const bytes of [100, 64 * 1024, STREAM_UNSENT_BYTES_MAX, 8 * 1024 * 1024]) {
+for (const bytes of [100, 64 * 1024, CLIENT_STREAM_UNSENT_BYTES, 8 * 1024 * 1024]) {
   test(`messages of ${bytes} bytes are written up to the limit, and writing resumes once they are sent`, async () => {
     const { stream, take } = slowStream();
     let calls = 0;
-    const writer = new BoundedWriter(stream, () => calls++);
+    const reported: number[] = [];
+    const writer = new BoundedWriter(stream, { onWritable: () => calls++, reportUnsent: (unsent) => reported.push(unsent) });
     const write = (): number => {
       let written = 0;
       for (; !writer.isBlocked; written++) writer.write(Buffer.alloc(bytes));
       return written;
     };
     const first = write();
-    assert.ok(first * bytes < STREAM_UNSENT_BYTES_MAX + bytes, `${first} messages wait`);
+    assert.ok(first * bytes < CLIENT_STREAM_UNSENT_BYTES + bytes, `${first} messages wait`);
+    assert.equal(reported.at(-1), first * bytes);
     for (let went = 0; went < first; went++) await take();
+    assert.equal(reported.at(-1), 0);
     assert.equal(calls, 1);
     assert.equal(write(), first);
     assert.equal(stream.writableLength, first);

@@ -2,7 +2,7 @@
 // either means that the private API has changed.
 import assert from 'node:assert/strict';
 import { EventEmitter, once } from 'node:events';
-import { connect as connectHttp2 } from 'node:http2';
+import { connect as connectHttp2, constants } from 'node:http2';
 import { connect } from 'node:net';
 import { type TestContext, test } from 'node:test';
 import { TLSSocket } from 'node:tls';
@@ -19,6 +19,7 @@ import {
 } from '@grpc/grpc-js';
 import { holdOneMessage, TlsIdentity } from '@ledgerline/client/internal';
 import type { NodeId } from '../../../consensus/vocabulary/types.ts';
+import { http2StreamOf } from '../../../rpc/limits/base-call.ts';
 import { patchCall } from '../../../rpc/limits/incoming-messages.ts';
 import { applyCredentials } from '../../../rpc/peers/peer-socket.ts';
 import { listen } from '../../../rpc/server-options.ts';
@@ -101,6 +102,18 @@ test('patchCall does not decompress the message of a call that was cancelled whi
   stream.destroy();
   await once(events, 'cancel');
   assert.equal((await waiting[0]?.())?.length, 0);
+});
+
+test('http2StreamOf finds the stream of a call behind an interceptor', async (t) => {
+  const server = new Server({ interceptors: [(_, call) => new ServerInterceptingCall(call)] });
+  const abort = (call: ServerWritableStream<Buffer, Buffer>) =>
+    (http2StreamOf(call) ?? assert.fail()).close(constants.NGHTTP2_ENHANCE_YOUR_CALM);
+  server.register(PATH, abort, same, same, 'serverStream');
+  t.after(() => server.forceShutdown());
+  const address = `127.0.0.1:${await listen(server, '127.0.0.1:0', ServerCredentials.createInsecure())}`;
+  const client = new Client(address, credentials.createInsecure(), { 'grpc.enable_http_proxy': 0 });
+  t.after(() => client.close());
+  await assert.rejects(client.makeServerStreamRequest(PATH, same, same, Buffer.of(1)).toArray(), { code: status.RESOURCE_EXHAUSTED });
 });
 
 test('holdOneMessage lowers the buffer of a grpc-js stream to one message, and loses none', async (t) => {

@@ -1,0 +1,101 @@
+// The memory limit for unread responses covers the messages that wait behind the one that a stream is sending.
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { connect } from 'node:http2';
+import { type TestContext, test } from 'node:test';
+import * as sdk from '@ledgerline/client/internal';
+import type { PartitionService } from '../../../../consensus/ports/service.ts';
+import { encodeBatch } from '../../../../consensus/vocabulary/batch.ts';
+import { CLIENTS_HELD_BYTES_MAX, STATE_READ_VALUES_BYTES_MAX, TAIL_READ_BYTES_MAX } from '../../../../consensus/vocabulary/limits.ts';
+import { reflectionService } from '../../../../rpc/clients/reflection.ts';
+import { bigEntry, callUnary, HELLO, transactionOf, type World, worldOf } from '../../../support/client-world.ts';
+import { parseEnvelope } from '../../../support/parse-envelope.ts';
+import { until } from '../../../support/until.ts';
+
+const MiB = 1024 * 1024;
+/** The tails start at different offsets, so that they share no reads. */
+const tailOf = (at: number) => [
+  sdk.encodeTailRequest({ hello: HELLO, partition: 1, fromOffset: 1 + 4 * at, toOffset: undefined, filter: undefined }),
+];
+
+interface Calls {
+  readonly path: string;
+  readonly count: number;
+  readonly requestsOf: (at: number) => readonly Uint8Array[];
+}
+
+/** Opens calls on a connection with a receive window of zero, so the first response of each stays unsent. */
+async function openStalled(t: TestContext, { server }: World, { path, count, requestsOf }: Calls) {
+  const session = connect(`http://127.0.0.1:${server.port}`, { settings: { initialWindowSize: 0 } }).on('error', () => undefined);
+  t.after(() => session.destroy());
+  await once(session, 'localSettings');
+  for (let at = 0; at < count; at++) {
+    const stream = session.request({ ':method': 'POST', ':path': path, 'content-type': 'application/grpc', te: 'trailers' });
+    stream.on('error', () => undefined).end(Buffer.concat(requestsOf(at).flatMap(framed)));
+  }
+}
+
+function framed(message: Uint8Array): Uint8Array[] {
+  const head = Buffer.alloc(5);
+  head.writeUInt32BE(message.length, 1);
+  return [head, message];
+}
+
+const abortedCalls = ({ events }: World): string[] =>
+  events.flatMap((event) => (event.kind === 'client-refused' && /holds too much memory: /.test(event.detail) ? [event.call] : []));
+
+/** Gives the partition an endless log with one entry for each read. Returns the number of reads so far. */
+function serveLog({ partition }: World, entryAt: typeof bigEntry): () => number {
+  let reads = 0;
+  partition.appliedOffset = 1_000;
+  partition.readApplied = async ({ fromOffset }) => {
+    reads++;
+    return [entryAt(fromOffset)];
+  };
+  return () => reads;
+}
+
+test('tails are aborted although only their hello is being sent', async (t) => {
+  const world = await worldOf(t);
+  serveLog(world, bigEntry);
+  await openStalled(t, world, { path: sdk.ledgerService.tail.path, count: 200, requestsOf: tailOf });
+  await until(() => world.server.openStreams().length <= CLIENTS_HELD_BYTES_MAX / MiB && abortedCalls(world).length >= 136);
+  assert.deepEqual(new Set(abortedCalls(world)), new Set(['Tail']));
+});
+
+test('120 stalled tails of ordinary entries each buffer two reads, and none is aborted', async (t) => {
+  const world = await worldOf(t);
+  const transaction = transactionOf(1, { data: Buffer.alloc(TAIL_READ_BYTES_MAX - 1_000) });
+  const payload = encodeBatch([parseEnvelope(transaction, { transactionBytesMax: MiB, locksMax: 1 })]);
+  const reads = serveLog(world, (offset) => ({ ...bigEntry(offset), payload }));
+  await openStalled(t, world, { path: sdk.ledgerService.tail.path, count: 120, requestsOf: tailOf });
+  await until(() => reads() >= 240);
+  for (let calls = 0; calls < 20; calls++) await callUnary(world, 'describe', sdk.encodeDescribeRequest({ hello: HELLO }));
+  assert.deepEqual([reads(), abortedCalls(world), world.server.openStreams().length], [240, [], 120]);
+});
+
+test('a stream of reads is aborted when its queued replies exceed the limit', async (t) => {
+  const world = await worldOf(t);
+  const service: PartitionService = world.partition;
+  service.readState = async () => ({ kind: 'values', offset: 0, values: [Buffer.alloc(STATE_READ_VALUES_BYTES_MAX)] });
+  const query = { kind: 'get-many', keys: [Buffer.of(1)] } as const;
+  const request = sdk.encodeReadStateRequest({ hello: HELLO, partition: 1, at: { kind: 'local' }, query, timeoutMs: 0 });
+  const reads = Array.from({ length: 10 }, (_, at) => ({ id: at + 1, method: 'readState' as const, request, timeoutMs: 0 }));
+  await openStalled(t, world, {
+    path: sdk.ledgerService.reads.path,
+    count: 1,
+    requestsOf: () => [sdk.encodeReadsRequest({ reads, cancelled: [] })],
+  });
+  await until(() => abortedCalls(world).length > 0 && world.server.openStreams().length === 0);
+  assert.deepEqual(abortedCalls(world), ['Reads']);
+});
+
+test('reflection calls are aborted when their queued responses exceed the limit', async (t) => {
+  const world = await worldOf(t, { loadReflector: () => import('../../../../rpc/reflection/reflector.ts') });
+  const symbol = Buffer.from('ledgerline.client.v1.Ledger');
+  const requests = Array<Uint8Array>(16).fill(Buffer.concat([Buffer.of(0x22, symbol.length), symbol]));
+  for (let session = 0; session < 4; session++)
+    await openStalled(t, world, { path: reflectionService.v1.path, count: 200, requestsOf: () => requests });
+  await until(() => abortedCalls(world).length > 0);
+  assert.deepEqual(new Set(abortedCalls(world)), new Set(['ServerReflectionInfo']));
+});
