@@ -33,6 +33,10 @@ export class BoundedWriter {
     this.#throttle = throttle;
   }
 
+  get unsentBytes(): number {
+    return this.#unsentBytes;
+  }
+
   /** The receiver is too slow. Nothing may be written, not even a heartbeat. */
   get isFull(): boolean {
     return this.#isFull;

@@ -346,7 +346,7 @@ export const LEADER_LOOKUP_MS = 200;
 export const LEADER_LOOKUPS_MAX = 10_000;
 /**
  * Maximum memory that stalled clients may occupy on a node, in incomplete messages and unread responses. That is enough
- * for about 128 readers that have all stopped reading.
+ * for about 100 readers that have all stopped reading.
  */
 export const CLIENTS_HELD_BYTES_MAX = 64 * MiB;
 /** Maximum size of any request except a submit, a state read or a tail. */
@@ -389,8 +389,8 @@ export const CLIENT_RESPONSE_RESULTS_MAX = 4 * KiB;
 /** Maximum bytes buffered for a peer that is slow. A single message may be larger. */
 export const STREAM_UNSENT_BYTES_MAX = 512 * KiB;
 /**
- * The buffered bytes at which the stream of a slow client accepts no further message. It lies between one read and two,
- * so the stream sends one while the next is in progress, and never holds a third.
+ * The buffered bytes at which the stream of a slow client accepts no further message. It lies between one ordinary read
+ * and two, so the stream sends one while the next is in progress. The last message can exceed it.
  */
 export const CLIENT_STREAM_UNSENT_BYTES = 384 * KiB;
 /** Maximum bytes of entries that are read and sent to a reader at a time. */

@@ -56,13 +56,24 @@ class CallMemory {
 
   end(): void {
     this.stream.close(constants.NGHTTP2_ENHANCE_YOUR_CALM);
+    // The reset waits for the socket, which may accept no more bytes. The handler would keep its queue until then.
+    this.stream.destroy();
   }
 }
 
-/** The calls of one client, in ascending order of memory. */
-interface ClientMemory {
+/** The calls of one client in one class of traffic, in ascending order of memory. */
+interface ClassMemory {
   readonly calls: { readonly call: CallMemory; readonly bytes: number }[];
   bytes: number;
+}
+
+interface ClientMemory {
+  readonly classes: Map<Rates, ClassMemory>;
+  bytes: number;
+}
+
+function heaviestOf<Holder extends { readonly bytes: number }>(holders: Iterable<Holder>): Holder {
+  return [...holders].reduce((most, holder) => (holder.bytes > most.bytes ? holder : most));
 }
 
 export class HeldMemory {
@@ -142,18 +153,25 @@ export class HeldMemory {
     let total = 0;
     for (const call of this.#calls.values()) {
       const { bytes } = call;
-      const holder = holders.get(call.client) ?? { calls: [], bytes: 0 };
+      const holder = holders.get(call.client) ?? { classes: new Map<Rates, ClassMemory>(), bytes: 0 };
       holders.set(call.client, holder);
-      holder.calls.push({ call, bytes });
+      const traffic = holder.classes.get(call.rates) ?? { calls: [], bytes: 0 };
+      holder.classes.set(call.rates, traffic);
+      traffic.calls.push({ call, bytes });
+      traffic.bytes += bytes;
       holder.bytes += bytes;
       total += bytes;
     }
     if (total <= CLIENTS_HELD_BYTES_MAX) return;
-    for (const { calls } of holders.values()) calls.sort((left, right) => left.bytes - right.bytes);
+    for (const { classes } of holders.values())
+      for (const { calls } of classes.values()) calls.sort((left, right) => left.bytes - right.bytes);
     while (total > CLIENTS_HELD_BYTES_MAX / 2) {
-      const heaviest = [...holders.values()].reduce((most, holder) => (holder.bytes > most.bytes ? holder : most));
-      const largest = heaviest.calls.pop();
+      const heaviest = heaviestOf(holders.values());
+      // Otherwise a client's many stalled readers would abort its submit stream, which is larger than each of them.
+      const traffic = heaviestOf(heaviest.classes.values());
+      const largest = traffic.calls.pop();
       if (largest === undefined) return;
+      traffic.bytes -= largest.bytes;
       heaviest.bytes -= largest.bytes;
       total -= largest.bytes;
       this.#end(largest.call, largest.bytes);

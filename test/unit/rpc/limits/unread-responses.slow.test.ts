@@ -1,14 +1,25 @@
 // The memory limit for unread responses covers the messages that wait behind the one that a stream is sending.
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { connect } from 'node:http2';
+import { type ClientHttp2Session, connect } from 'node:http2';
+import { type AddressInfo, connect as connectTcp, createServer, type Socket } from 'node:net';
 import { type TestContext, test } from 'node:test';
 import * as sdk from '@ledgerline/client/internal';
 import type { PartitionService } from '../../../../consensus/ports/service.ts';
 import { encodeBatch } from '../../../../consensus/vocabulary/batch.ts';
 import { CLIENTS_HELD_BYTES_MAX, STATE_READ_VALUES_BYTES_MAX, TAIL_READ_BYTES_MAX } from '../../../../consensus/vocabulary/limits.ts';
 import { reflectionService } from '../../../../rpc/clients/reflection.ts';
-import { bigEntry, callUnary, HELLO, transactionOf, type World, worldOf } from '../../../support/client-world.ts';
+import {
+  bigEntry,
+  callUnary,
+  HELLO,
+  openSubmit,
+  resultsOf,
+  submitRequest,
+  transactionOf,
+  type World,
+  worldOf,
+} from '../../../support/client-world.ts';
 import { parseEnvelope } from '../../../support/parse-envelope.ts';
 import { until } from '../../../support/until.ts';
 
@@ -25,10 +36,19 @@ interface Calls {
 }
 
 /** Opens calls on a connection with a receive window of zero, so the first response of each stays unsent. */
-async function openStalled(t: TestContext, { server }: World, { path, count, requestsOf }: Calls) {
-  const session = connect(`http://127.0.0.1:${server.port}`, { settings: { initialWindowSize: 0 } }).on('error', () => undefined);
+async function openStalled(t: TestContext, { server }: World, calls: Calls): Promise<void> {
+  openCalls(await connectTo(t, server.port, 0), calls);
+}
+
+async function connectTo(t: TestContext, port: number, windowBytes: number): Promise<ClientHttp2Session> {
+  const session = connect(`http://127.0.0.1:${port}`, { settings: { initialWindowSize: windowBytes } }).on('error', () => undefined);
   t.after(() => session.destroy());
   await once(session, 'localSettings');
+  if (windowBytes > 0) session.setLocalWindowSize(windowBytes);
+  return session;
+}
+
+function openCalls(session: ClientHttp2Session, { path, count, requestsOf }: Calls): void {
   for (let at = 0; at < count; at++) {
     const stream = session.request({ ':method': 'POST', ':path': path, 'content-type': 'application/grpc', te: 'trailers' });
     stream.on('error', () => undefined).end(Buffer.concat(requestsOf(at).flatMap(framed)));
@@ -43,6 +63,11 @@ function framed(message: Uint8Array): Uint8Array[] {
 
 const abortedCalls = ({ events }: World): string[] =>
   events.flatMap((event) => (event.kind === 'client-refused' && /holds too much memory: /.test(event.detail) ? [event.call] : []));
+
+/** Lets the server run for many iterations. */
+async function settle(world: World): Promise<void> {
+  for (let calls = 0; calls < 20; calls++) await callUnary(world, 'describe', sdk.encodeDescribeRequest({ hello: HELLO }));
+}
 
 /** Gives the partition an endless log with one entry for each read. Returns the number of reads so far. */
 function serveLog({ partition }: World, entryAt: typeof bigEntry): () => number {
@@ -63,6 +88,61 @@ test('tails are aborted although only their hello is being sent', async (t) => {
   assert.deepEqual(new Set(abortedCalls(world)), new Set(['Tail']));
 });
 
+test('aborted tails release their queues although their socket accepts no more bytes', async (t) => {
+  const world = await worldOf(t);
+  serveLog(world, bigEntry);
+  const upstream = connectTcp(world.server.port, '127.0.0.1').on('error', () => undefined);
+  const proxy = createServer((socket: Socket) =>
+    socket
+      .on('error', () => undefined)
+      .pipe(upstream)
+      .pipe(socket),
+  );
+  await once(proxy.listen(0, '127.0.0.1'), 'listening');
+  t.after(() => proxy.close());
+  const session = await connectTo(t, (proxy.address() as AddressInfo).port, 1024 * MiB);
+  upstream.unpipe().pause();
+  try {
+    openCalls(session, { path: sdk.ledgerService.tail.path, count: 60, requestsOf: tailOf });
+    await until(() => world.server.openStreams().length === 60);
+    await settle(world);
+    await openStalled(t, world, { path: sdk.ledgerService.tail.path, count: 10, requestsOf: tailOf });
+    await until(() => abortedCalls(world).length > 10 && world.server.openStreams().length === 70 - abortedCalls(world).length);
+  } finally {
+    upstream.destroy();
+  }
+});
+
+test("stalled tails do not abort their client's submit stream, although it is larger than any of them", async (t) => {
+  const world = await worldOf(t);
+  serveLog(world, bigEntry);
+  const { path } = sdk.ledgerService.submit;
+  const session = await connectTo(t, world.server.port, MiB);
+  const submit = session.request({ ':method': 'POST', ':path': path, 'content-type': 'application/grpc' }).on('error', () => undefined);
+  const unfinished = Buffer.concat(framed(Buffer.alloc(4 * MiB))).subarray(0, -1);
+  await new Promise((resolve) => submit.write(unfinished, resolve));
+  await openStalled(t, world, { path: sdk.ledgerService.tail.path, count: 100, requestsOf: tailOf });
+  await until(() => abortedCalls(world).length > 0);
+  assert.deepEqual(new Set(abortedCalls(world)), new Set(['Tail']));
+});
+
+test('submit streams are aborted when their unread results exceed the limit, but not for results that were read', async (t) => {
+  const world = await worldOf(t);
+  const entry = { index: 1, digest: new Uint8Array(32) };
+  world.partition.answer = () => ({ kind: 'committed', offset: 1, duplicate: false, entry, accountOutcome: Buffer.alloc(MiB) });
+  const transactions = Array.from({ length: 12 }, (_, at) => transactionOf(at));
+  for (let count = 0; count < 8; count++) {
+    const reader = openSubmit(world);
+    t.after(() => reader.call.cancel());
+    reader.call.write(submitRequest(1, transactions));
+    await until(() => resultsOf(reader.messages).length === transactions.length);
+  }
+  assert.deepEqual(abortedCalls(world), []);
+  await openStalled(t, world, { path: sdk.ledgerService.submit.path, count: 8, requestsOf: () => [submitRequest(1, transactions)] });
+  await until(() => abortedCalls(world).length > 0);
+  assert.deepEqual(new Set(abortedCalls(world)), new Set(['Submit']));
+});
+
 test('120 stalled tails of ordinary entries each buffer two reads, and none is aborted', async (t) => {
   const world = await worldOf(t);
   const transaction = transactionOf(1, { data: Buffer.alloc(TAIL_READ_BYTES_MAX - 1_000) });
@@ -70,7 +150,7 @@ test('120 stalled tails of ordinary entries each buffer two reads, and none is a
   const reads = serveLog(world, (offset) => ({ ...bigEntry(offset), payload }));
   await openStalled(t, world, { path: sdk.ledgerService.tail.path, count: 120, requestsOf: tailOf });
   await until(() => reads() >= 240);
-  for (let calls = 0; calls < 20; calls++) await callUnary(world, 'describe', sdk.encodeDescribeRequest({ hello: HELLO }));
+  await settle(world);
   assert.deepEqual([reads(), abortedCalls(world), world.server.openStreams().length], [240, [], 120]);
 });
 
