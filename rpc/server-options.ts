@@ -4,7 +4,7 @@ import { EventEmitter } from 'node:events';
 import type { Http2Server, Http2Session } from 'node:http2';
 import type { Socket } from 'node:net';
 import { logVerbosity, Server, ServerCredentials, type ServerInterceptor, type ServerOptions, setLogVerbosity } from '@grpc/grpc-js';
-import { CONNECTION_MEMORY_MIB, CONNECTION_STREAMS_MAX, HTTP2_WINDOW_BYTES, METADATA_BYTES_MAX } from '../consensus/vocabulary/limits.ts';
+import { CONNECTION_STREAMS_MAX, HTTP2_WINDOW_BYTES, METADATA_BYTES_MAX } from '../consensus/vocabulary/limits.ts';
 import { type PortLimit, watchCalls } from './connection-limit.ts';
 import { safeStatuses } from './safe-status.ts';
 import { keepAlive } from './server-keepalive.ts';
@@ -33,11 +33,12 @@ export interface ServerParts {
 /** A server that accepts messages of up to `messageBytesMax` bytes. */
 export function createServer(messageBytesMax: number, parts: ServerParts = {}): Server {
   const { interceptors = [], windowBytes = HTTP2_WINDOW_BYTES, portLimit, watch } = parts;
+  // Sessions have no memory limit: Node.js never refunds the unsent bytes of a cancelled call, so a long-lived
+  // connection would reach any limit, and then refuse every call.
   const options: ServerOptions = {
     'grpc.max_receive_message_length': messageBytesMax,
     'grpc.max_send_message_length': messageBytesMax,
     'grpc.max_concurrent_streams': CONNECTION_STREAMS_MAX,
-    'grpc-node.max_session_memory': CONNECTION_MEMORY_MIB,
     'grpc.enable_channelz': 0,
     interceptors: [...interceptors, safeStatuses],
   };

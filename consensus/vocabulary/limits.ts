@@ -314,7 +314,7 @@ export const SERVER_CLOSE_MS = 500;
  * other calls.
  */
 export const CONNECTION_STREAMS_MAX = 256;
-/** Memory limit of an HTTP/2 session in Node.js: a peer's window and frames, plus headroom. */
+/** Memory limit of an outgoing HTTP/2 session in Node.js: a peer's window and frames, plus headroom. */
 export const CONNECTION_MEMORY_MIB = 64;
 
 /** Interval between the introductions that a node sends during bootstrap. */

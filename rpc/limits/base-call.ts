@@ -1,10 +1,12 @@
 // Reaches the private members of a grpc-js call that the limits need. test/unit/rpc/private-apis.test.ts checks them.
 import type { ServerHttp2Stream } from 'node:http2';
 
-interface BaseCall {
+export interface BaseCall {
   readonly stream: ServerHttp2Stream;
   readonly incomingEncoding: string;
   readonly cancelled: boolean;
+  /** Notifies the handler of the cancellation if `stream` is closed. */
+  checkCancelled(): boolean;
   /** Checks the length prefix of a message before it buffers the message. */
   readonly decoder: { maxReadMessageLength: number };
   /** Checked during decompression. */
@@ -20,6 +22,6 @@ export function baseCallOf(call: object | undefined): BaseCall | undefined {
 }
 
 /** Takes the call that is passed to a handler. */
-export function http2StreamOf(call: object): ServerHttp2Stream | undefined {
-  return baseCallOf(Reflect.get(call, 'call'))?.stream;
+export function baseCallOfHandler(call: object): BaseCall | undefined {
+  return baseCallOf(Reflect.get(call, 'call'));
 }

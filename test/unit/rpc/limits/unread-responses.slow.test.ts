@@ -1,7 +1,7 @@
 // The memory limit for unread responses covers the messages that wait behind the one that a stream is sending.
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { type ClientHttp2Session, connect } from 'node:http2';
+import { type ClientHttp2Session, type ClientHttp2Stream, connect, constants } from 'node:http2';
 import { type AddressInfo, connect as connectTcp, createServer, type Socket } from 'node:net';
 import { type TestContext, test } from 'node:test';
 import * as sdk from '@ledgerline/client/internal';
@@ -44,15 +44,15 @@ async function connectTo(t: TestContext, port: number, windowBytes: number): Pro
   const session = connect(`http://127.0.0.1:${port}`, { settings: { initialWindowSize: windowBytes } }).on('error', () => undefined);
   t.after(() => session.destroy());
   await once(session, 'localSettings');
-  if (windowBytes > 0) session.setLocalWindowSize(windowBytes);
+  session.setLocalWindowSize(1024 * MiB);
   return session;
 }
 
-function openCalls(session: ClientHttp2Session, { path, count, requestsOf }: Calls): void {
-  for (let at = 0; at < count; at++) {
+function openCalls(session: ClientHttp2Session, { path, count, requestsOf }: Calls): ClientHttp2Stream[] {
+  return Array.from({ length: count }, (_, at) => {
     const stream = session.request({ ':method': 'POST', ':path': path, 'content-type': 'application/grpc', te: 'trailers' });
-    stream.on('error', () => undefined).end(Buffer.concat(requestsOf(at).flatMap(framed)));
-  }
+    return stream.on('error', () => undefined).end(Buffer.concat(requestsOf(at).flatMap(framed)));
+  });
 }
 
 function framed(message: Uint8Array): Uint8Array[] {
@@ -110,6 +110,20 @@ test('aborted tails release their queues although their socket accepts no more b
     await until(() => abortedCalls(world).length > 10 && world.server.openStreams().length === 70 - abortedCalls(world).length);
   } finally {
     upstream.destroy();
+  }
+});
+
+test('a connection accepts calls after its client has cancelled 120 MiB of unsent responses', async (t) => {
+  const world = await worldOf(t);
+  serveLog(world, bigEntry);
+  // The window admits the hello, so the first entry of each tail is being sent when the tail is cancelled.
+  const session = await connectTo(t, world.server.port, 1_000);
+  for (let rounds = 0; rounds < 4; rounds++) {
+    const streams = openCalls(session, { path: sdk.ledgerService.tail.path, count: 30, requestsOf: tailOf });
+    await until(() => streams.every(({ readableLength, closed }) => readableLength >= 1_000 || closed));
+    assert.deepEqual(new Set(streams.map(({ closed }) => closed)), new Set([false]), `round ${rounds}`);
+    for (const stream of streams) stream.close(constants.NGHTTP2_CANCEL);
+    await until(() => world.server.openStreams().length === 0);
   }
 });
 
