@@ -6,7 +6,7 @@ import { CLIENT_SUSPEND_MS, CLIENT_WINDOW_BYTES, CLIENTS_HELD_BYTES_MAX } from '
 import type { ReportUnsent } from '../bounded-stream.ts';
 import type { LogRpc } from '../events.ts';
 import { widenSession } from '../server-options.ts';
-import { type BaseCall, baseCallOfHandler } from './base-call.ts';
+import { http2StreamOf } from './base-call.ts';
 import type { ClientUsage, Rates } from './client-usage.ts';
 import type { ConnectedClients } from './connected-clients.ts';
 
@@ -24,8 +24,6 @@ class CallMemory {
   partialBytes = 0;
   /** The handler's unsent responses. grpc-js passes only the first to the HTTP/2 stream, and queues the others. */
   unsentBytes = 0;
-  /** Known once the handler has reported unsent responses. */
-  base: BaseCall | undefined;
   /** Size of the last complete message, until the handler consumes it. */
   #completeBytes = 0;
 
@@ -58,9 +56,17 @@ class CallMemory {
 
   end(): void {
     this.stream.close(constants.NGHTTP2_ENHANCE_YOUR_CALM);
-    // The reset waits for the socket, which may accept no more bytes, and the handler would keep its queue until then.
-    // Destroying the stream instead could free a buffer that the socket is still writing.
-    this.base?.checkCancelled();
+    // The immediate lets a node that has stalled send the reset first.
+    setTimeout(() => setImmediate(() => this.#disconnectIfOpen()), CLIENT_SUSPEND_MS).unref();
+  }
+
+  /**
+   * The reset waits for the socket, and the call keeps its memory until then. Destroying only the stream could free a
+   * buffer that the socket is still writing.
+   */
+  #disconnectIfOpen(): void {
+    // `session.socket` is a proxy that forbids `destroy`, but `off` returns the socket itself.
+    if (!this.stream.destroyed) this.stream.session?.socket?.off('close', () => undefined).destroy();
   }
 }
 
@@ -114,13 +120,12 @@ export class HeldMemory {
 
   /** Returns the function with which the handler of a streaming call reports its unsent responses. */
   reporterOf(handlerCall: object): ReportUnsent {
-    const base = baseCallOfHandler(handlerCall);
+    const stream = http2StreamOf(handlerCall);
     return (bytes) => {
       // A handler can start before `watch` has seen its stream.
-      const call = base && this.#calls.get(base.stream);
+      const call = stream && this.#calls.get(stream);
       if (call === undefined) return;
       const added = bytes - call.unsentBytes;
-      call.base = base;
       call.unsentBytes = bytes;
       if (added > 0) this.count(added);
     };

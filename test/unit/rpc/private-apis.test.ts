@@ -19,7 +19,7 @@ import {
 } from '@grpc/grpc-js';
 import { holdOneMessage, TlsIdentity } from '@ledgerline/client/internal';
 import type { NodeId } from '../../../consensus/vocabulary/types.ts';
-import { baseCallOfHandler } from '../../../rpc/limits/base-call.ts';
+import { http2StreamOf } from '../../../rpc/limits/base-call.ts';
 import { patchCall } from '../../../rpc/limits/incoming-messages.ts';
 import { applyCredentials } from '../../../rpc/peers/peer-socket.ts';
 import { listen } from '../../../rpc/server-options.ts';
@@ -104,22 +104,16 @@ test('patchCall does not decompress the message of a call that was cancelled whi
   assert.equal((await waiting[0]?.())?.length, 0);
 });
 
-test('baseCallOfHandler finds the stream and the cancellation of a call behind an interceptor', async (t) => {
+test('http2StreamOf finds the stream of a call behind an interceptor', async (t) => {
   const server = new Server({ interceptors: [(_, call) => new ServerInterceptingCall(call)] });
-  const wasCancelled: boolean[] = [];
-  const abort = (call: ServerWritableStream<Buffer, Buffer>): void => {
-    const base = baseCallOfHandler(call) ?? assert.fail();
-    wasCancelled.push(base.checkCancelled());
-    base.stream.close(constants.NGHTTP2_ENHANCE_YOUR_CALM);
-    wasCancelled.push(base.checkCancelled());
-  };
+  const abort = (call: ServerWritableStream<Buffer, Buffer>) =>
+    (http2StreamOf(call) ?? assert.fail()).close(constants.NGHTTP2_ENHANCE_YOUR_CALM);
   server.register(PATH, abort, same, same, 'serverStream');
   t.after(() => server.forceShutdown());
   const address = `127.0.0.1:${await listen(server, '127.0.0.1:0', ServerCredentials.createInsecure())}`;
   const client = new Client(address, credentials.createInsecure(), { 'grpc.enable_http_proxy': 0 });
   t.after(() => client.close());
   await assert.rejects(client.makeServerStreamRequest(PATH, same, same, Buffer.of(1)).toArray(), { code: status.RESOURCE_EXHAUSTED });
-  assert.deepEqual(wasCancelled, [false, true]);
 });
 
 test('holdOneMessage lowers the buffer of a grpc-js stream to one message, and loses none', async (t) => {

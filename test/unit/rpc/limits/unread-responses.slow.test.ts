@@ -4,10 +4,16 @@ import { once } from 'node:events';
 import { type ClientHttp2Session, type ClientHttp2Stream, connect, constants } from 'node:http2';
 import { type AddressInfo, connect as connectTcp, createServer, type Socket } from 'node:net';
 import { type TestContext, test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 import * as sdk from '@ledgerline/client/internal';
 import type { PartitionService } from '../../../../consensus/ports/service.ts';
 import { encodeBatch } from '../../../../consensus/vocabulary/batch.ts';
-import { CLIENTS_HELD_BYTES_MAX, STATE_READ_VALUES_BYTES_MAX, TAIL_READ_BYTES_MAX } from '../../../../consensus/vocabulary/limits.ts';
+import {
+  CLIENT_SUSPEND_MS,
+  CLIENTS_HELD_BYTES_MAX,
+  STATE_READ_VALUES_BYTES_MAX,
+  TAIL_READ_BYTES_MAX,
+} from '../../../../consensus/vocabulary/limits.ts';
 import { reflectionService } from '../../../../rpc/clients/reflection.ts';
 import {
   bigEntry,
@@ -88,7 +94,7 @@ test('tails are aborted although only their hello is being sent', async (t) => {
   assert.deepEqual(new Set(abortedCalls(world)), new Set(['Tail']));
 });
 
-test('aborted tails release their queues although their socket accepts no more bytes', async (t) => {
+test('a connection is closed if its socket accepts no more bytes, because its aborted calls would keep their memory', async (t) => {
   const world = await worldOf(t);
   serveLog(world, bigEntry);
   const upstream = connectTcp(world.server.port, '127.0.0.1').on('error', () => undefined);
@@ -107,10 +113,24 @@ test('aborted tails release their queues although their socket accepts no more b
     await until(() => world.server.openStreams().length === 60);
     await settle(world);
     await openStalled(t, world, { path: sdk.ledgerService.tail.path, count: 10, requestsOf: tailOf });
-    await until(() => abortedCalls(world).length > 10 && world.server.openStreams().length === 70 - abortedCalls(world).length);
+    await until(() => abortedCalls(world).length > 10 && world.server.openStreams().length <= 10);
+    upstream.resume();
+    await until(() => upstream.destroyed);
   } finally {
     upstream.destroy();
   }
+});
+
+test('a connection that delivers the resets of its aborted calls stays open', async (t) => {
+  const world = await worldOf(t);
+  serveLog(world, bigEntry);
+  const session = await connectTo(t, world.server.port, 0);
+  openCalls(session, { path: sdk.ledgerService.tail.path, count: 70, requestsOf: tailOf });
+  await until(() => abortedCalls(world).length > 0);
+  await sleep(CLIENT_SUSPEND_MS);
+  await settle(world);
+  assert.equal(session.destroyed, false);
+  assert.ok(world.server.openStreams().length > 0);
 });
 
 test('a connection accepts calls after its client has cancelled 120 MiB of unsent responses', async (t) => {
