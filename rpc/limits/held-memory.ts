@@ -1,11 +1,12 @@
 // Limits the memory that stalled clients occupy on a node: incomplete incoming messages and unread responses. Above the
 // limit, the node cancels the largest calls of the client that holds the most.
-import { constants, type Http2Server, type Http2Session, type ServerHttp2Stream } from 'node:http2';
+import type { Http2Server, Http2Session, ServerHttp2Stream } from 'node:http2';
 import { MESSAGE_BYTES_MAX } from '#protocol';
 import { CLIENT_SUSPEND_MS, CLIENT_WINDOW_BYTES, CLIENTS_HELD_BYTES_MAX } from '../../consensus/vocabulary/limits.ts';
 import type { ReportUnsent } from '../bounded-stream.ts';
 import type { LogRpc } from '../events.ts';
 import { widenSession } from '../server-options.ts';
+import { abortStream } from './abort-stream.ts';
 import { http2StreamOf } from './base-call.ts';
 import type { ClientUsage, Rates } from './client-usage.ts';
 import type { ConnectedClients } from './connected-clients.ts';
@@ -52,21 +53,6 @@ class CallMemory {
     const { readableLength, writableLength } = this.stream;
     const received = this.partialBytes + (this.stream.isPaused() ? this.#completeBytes : 0) + readableLength;
     return received + Math.max(writableLength, this.unsentBytes);
-  }
-
-  end(): void {
-    this.stream.close(constants.NGHTTP2_ENHANCE_YOUR_CALM);
-    // The immediate lets a node that has stalled send the reset first.
-    setTimeout(() => setImmediate(() => this.#disconnectIfOpen()), CLIENT_SUSPEND_MS).unref();
-  }
-
-  /**
-   * The reset waits for the socket, and the call keeps its memory until then. Destroying only the stream could free a
-   * buffer that the socket is still writing.
-   */
-  #disconnectIfOpen(): void {
-    // `session.socket` is a proxy that forbids `destroy`, but `off` returns the socket itself.
-    if (!this.stream.destroyed) this.stream.session?.socket?.off('close', () => undefined).destroy();
   }
 }
 
@@ -192,7 +178,7 @@ export class HeldMemory {
     const detail = `'${client.name}' holds too much memory: ${bytes} bytes of an incomplete request or unread responses`;
     this.#log({ kind: 'client-refused', remote, call: path.slice(path.lastIndexOf('/') + 1), code: 'OVERLOADED', detail });
     this.#forget(call);
-    call.end();
+    abortStream(call.stream);
     rates.suspend(CLIENT_SUSPEND_MS);
   }
 }

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { type ClientHttp2Session, type ClientHttp2Stream, connect, constants } from 'node:http2';
 import { type AddressInfo, connect as connectTcp, createServer, type Socket } from 'node:net';
+import { pipeline } from 'node:stream';
 import { type TestContext, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import * as sdk from '@ledgerline/client/internal';
@@ -94,30 +95,42 @@ test('tails are aborted although only their hello is being sent', async (t) => {
   assert.deepEqual(new Set(abortedCalls(world)), new Set(['Tail']));
 });
 
-test('a connection is closed if its socket accepts no more bytes, because its aborted calls would keep their memory', async (t) => {
-  const world = await worldOf(t);
-  serveLog(world, bigEntry);
+/** Opens tails through a proxy that reads no response until the returned socket is resumed. */
+async function openBlocked(t: TestContext, world: World, count: number): Promise<Socket> {
   const upstream = connectTcp(world.server.port, '127.0.0.1').on('error', () => undefined);
-  const proxy = createServer((socket: Socket) =>
-    socket
-      .on('error', () => undefined)
-      .pipe(upstream)
-      .pipe(socket),
-  );
+  const proxy = createServer((socket) => void pipeline(socket, upstream, socket, () => undefined));
   await once(proxy.listen(0, '127.0.0.1'), 'listening');
   t.after(() => proxy.close());
-  const session = await connectTo(t, (proxy.address() as AddressInfo).port, 1024 * MiB);
+  // The window ends inside each response.
+  const session = await connectTo(t, (proxy.address() as AddressInfo).port, 700_000);
   upstream.unpipe().pause();
-  try {
-    openCalls(session, { path: sdk.ledgerService.tail.path, count: 60, requestsOf: tailOf });
-    await until(() => world.server.openStreams().length === 60);
+  openCalls(session, { path: sdk.ledgerService.tail.path, count, requestsOf: tailOf });
+  return upstream;
+}
+
+test('a connection is closed if its socket is still writing the response of an aborted call', async (t) => {
+  const world = await worldOf(t);
+  serveLog(world, bigEntry);
+  const upstream = await openBlocked(t, world, 60);
+  await until(() => world.server.openStreams().length === 60);
+  await settle(world);
+  await openStalled(t, world, { path: sdk.ledgerService.tail.path, count: 10, requestsOf: tailOf });
+  await until(() => abortedCalls(world).length > 10 && world.server.openStreams().length <= 10);
+  upstream.resume();
+  await until(() => upstream.destroyed);
+});
+
+test('the server keeps running when blocked clients read again and disconnect after their calls were aborted', async (t) => {
+  for (let rounds = 0; rounds < 2; rounds++) {
+    const world = await worldOf(t);
+    serveLog(world, bigEntry);
+    const sockets = await Promise.all([1, 2, 3].map(() => openBlocked(t, world, 40)));
+    await until(() => abortedCalls(world).length > 0);
+    await sleep(1.5 * CLIENT_SUSPEND_MS);
+    for (const socket of sockets) socket.resume();
     await settle(world);
-    await openStalled(t, world, { path: sdk.ledgerService.tail.path, count: 10, requestsOf: tailOf });
-    await until(() => abortedCalls(world).length > 10 && world.server.openStreams().length <= 10);
-    upstream.resume();
-    await until(() => upstream.destroyed);
-  } finally {
-    upstream.destroy();
+    for (const socket of sockets) socket.destroy();
+    await until(() => world.server.openStreams().length === 0);
   }
 });
 
@@ -127,7 +140,6 @@ test('a connection that delivers the resets of its aborted calls stays open', as
   const session = await connectTo(t, world.server.port, 0);
   openCalls(session, { path: sdk.ledgerService.tail.path, count: 70, requestsOf: tailOf });
   await until(() => abortedCalls(world).length > 0);
-  await sleep(CLIENT_SUSPEND_MS);
   await settle(world);
   assert.equal(session.destroyed, false);
   assert.ok(world.server.openStreams().length > 0);
