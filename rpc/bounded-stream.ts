@@ -11,7 +11,7 @@ export type ReportUnsent = (bytes: number) => void;
 
 interface WriterOptions {
   /** Called when `isBlocked` becomes false, and never from inside `write`. */
-  readonly onWritable: () => void;
+  readonly onWritable?: () => void;
   readonly reportUnsent: ReportUnsent;
   readonly throttle?: Throttle;
 }
@@ -26,7 +26,7 @@ export class BoundedWriter {
   #isFull = false;
   #isThrottled = false;
 
-  constructor(stream: Writable, { onWritable, reportUnsent, throttle = () => 0 }: WriterOptions) {
+  constructor(stream: Writable, { onWritable = () => undefined, reportUnsent, throttle = () => 0 }: WriterOptions) {
     this.#stream = stream;
     this.#onWritable = onWritable;
     this.#reportUnsent = reportUnsent;
@@ -49,11 +49,14 @@ export class BoundedWriter {
     return this.#isFull || this.#isThrottled;
   }
 
-  write(message: Buffer): void {
+  write(message: Buffer, onSent?: () => void): void {
     const { length } = message;
     this.#unsentBytes += length;
     this.#reportUnsent(this.#unsentBytes);
-    const canWrite = this.#stream.write(message, () => this.#handleSent(length));
+    const canWrite = this.#stream.write(message, () => {
+      this.#handleSent(length);
+      onSent?.();
+    });
     this.#isFull = !canWrite || this.#unsentBytes >= CLIENT_STREAM_UNSENT_BYTES;
     const delayMs = this.#isThrottled ? 0 : this.#throttle();
     if (delayMs === 0) return;

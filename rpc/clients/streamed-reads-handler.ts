@@ -11,6 +11,7 @@ import {
   type StreamedRead,
   type StreamedReply,
 } from '#protocol';
+import { BoundedWriter } from '../bounded-stream.ts';
 import type { ClientAction } from '../events.ts';
 import { maybeAdmitStreamedRead } from '../limits/call-limits.ts';
 import type { ClientLimits } from '../limits/client-usage.ts';
@@ -71,12 +72,12 @@ export class StreamedReadsHandler {
   readonly #stream: Stream;
   readonly #caller: Pick<Stream, 'metadata'> & IdentifiedCall;
   readonly #options: StreamedReadsOptions;
+  /** It may be written to while it is full, because the number of open reads limits the replies. */
+  readonly #writer: BoundedWriter;
   /** The reads whose replies have not been sent. A cancelled one stays until its handler returns. */
   readonly #open = new Map<number, StreamedCall>();
   #unsent: StreamedReply[] = [];
   #unsentBytes = 0;
-  /** The bytes that were written to the stream, and that it has not sent yet. */
-  #writtenBytes = 0;
   #isHalfClosed = false;
   #hasEnded = false;
 
@@ -85,6 +86,7 @@ export class StreamedReadsHandler {
     this.#stream = stream;
     this.#caller = { metadata: stream.metadata, getPeer: () => peer, getAuthContext: () => context };
     this.#options = options;
+    this.#writer = new BoundedWriter(stream, { reportUnsent: options.reportUnsent });
     stream.on('data', (bytes: Buffer) => this.#receive(bytes));
     stream.on('end', () => {
       this.#isHalfClosed = true;
@@ -169,18 +171,7 @@ export class StreamedReadsHandler {
     this.#unsentBytes = 0;
     if (replies.length === 0 || this.#hasEnded) return;
     const sent = replies.map(({ id }) => id);
-    const message = encodeReadsResponse({ replies });
-    const { length } = message;
-    this.#addWritten(length);
-    this.#stream.write(message, () => {
-      this.#addWritten(-length);
-      this.#finish(sent);
-    });
-  }
-
-  #addWritten(bytes: number): void {
-    this.#writtenBytes += bytes;
-    this.#options.reportUnsent(this.#writtenBytes);
+    this.#writer.write(encodeReadsResponse({ replies }), () => this.#finish(sent));
   }
 
   #finish(ids: readonly number[]): void {
