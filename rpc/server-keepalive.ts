@@ -7,14 +7,14 @@ import {
   SERVER_PING_TIMEOUT_MS_MAX,
   SLOW_LINK_BYTES_PER_SECOND,
 } from '../consensus/vocabulary/limits.ts';
+import { socketOf } from './session-socket.ts';
 
 /** Pings the session until it closes. Any received byte extends the deadline for the ping reply. */
 export function keepAlive(session: Http2Session): void {
   let timer: NodeJS.Timeout | undefined;
   /** Bytes written before the last answered ping. Later ones may still be queued on the link. */
   let deliveredBytes = 0;
-  // `session.socket` is a proxy that forbids `destroy`, but `once` returns the socket itself.
-  const socket = session.socket.once('close', () => clearTimeout(timer));
+  const socket = socketOf(session).once('close', () => clearTimeout(timer));
   const after = (ms: number, run: () => void): void => {
     clearTimeout(timer);
     timer = setTimeout(() => {

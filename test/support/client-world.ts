@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import {
+  type ChannelOptions,
   Client,
   type ClientDuplexStream,
   type ClientReadableStream,
@@ -11,13 +12,16 @@ import {
   ServerCredentials,
   type ServiceError,
 } from '@grpc/grpc-js';
+import type { TlsOptions } from '@ledgerline/client';
 import * as sdk from '@ledgerline/client/internal';
 import { encodeBatch } from '../../consensus/vocabulary/batch.ts';
 import type { Entry } from '../../consensus/vocabulary/types.ts';
-import { ClientServer } from '../../rpc/clients/client-server.ts';
-import type { LoadReflector } from '../../rpc/clients/reflection.ts';
-import type { ClientAction, RpcEvent } from '../../rpc/events.ts';
+import { CLIENT_ROLES } from '../../rpc/clients/client-roles.ts';
+import { ClientServer, type ClientServerOptions } from '../../rpc/clients/client-server.ts';
+import type { RpcEvent } from '../../rpc/events.ts';
 import { type ClientLimits, DEFAULT_CLIENT_LIMITS } from '../../rpc/limits/client-usage.ts';
+import { accessBy } from '../../rpc/tls/access.ts';
+import { tlsServerCredentials } from '../../rpc/tls/server-credentials.ts';
 import { FakeNode, type FakePartition } from './fake-node.ts';
 import { parseEnvelope } from './parse-envelope.ts';
 
@@ -29,29 +33,34 @@ export interface World {
   readonly server: ClientServer;
   readonly client: Client;
   readonly events: RpcEvent[];
+  /** The identity of the client, if the server requires TLS. */
+  readonly caller: sdk.TlsIdentity | undefined;
 }
 
-interface WorldOptions {
+interface WorldOptions extends Pick<ClientServerOptions, 'loadReflector' | 'onBulkRead' | 'limitsRole'> {
   readonly serves?: boolean;
   readonly limits?: Partial<ClientLimits>;
-  readonly loadReflector?: LoadReflector;
-  readonly onBulkRead?: (read: ClientAction) => void;
+  readonly tls?: { readonly node: TlsOptions; readonly caller: TlsOptions } | undefined;
+  readonly channel?: ChannelOptions;
 }
 
-export async function worldOf(t: TestContext, options: WorldOptions = {}): Promise<World> {
+export async function worldOf(t: TestContext, { serves = true, limits, tls, channel, ...options }: WorldOptions = {}): Promise<World> {
   const node = new FakeNode();
   const events: RpcEvent[] = [];
+  const log = (event: RpcEvent): void => void events.push(event);
+  const [own, caller] = tls ? await Promise.all([sdk.TlsIdentity.open(tls.node), sdk.TlsIdentity.open(tls.caller)]) : [];
   const server = await ClientServer.listen({
     address: '127.0.0.1:0',
-    credentials: ServerCredentials.createInsecure(),
-    log: (event) => events.push(event),
+    credentials: own ? tlsServerCredentials(own, accessBy(CLIENT_ROLES, log)) : ServerCredentials.createInsecure(),
+    log,
     waitingFor: () => 'n2',
-    limits: { ...DEFAULT_CLIENT_LIMITS, ...options.limits },
-    loadReflector: options.loadReflector,
-    onBulkRead: options.onBulkRead,
+    limits: { ...DEFAULT_CLIENT_LIMITS, ...limits },
+    ...options,
   });
-  if (options.serves !== false) server.serve(node);
-  const client = new Client(`127.0.0.1:${server.port}`, credentials.createInsecure(), {
+  if (serves) server.serve(node);
+  const client = new Client(`127.0.0.1:${server.port}`, caller ? sdk.dialCredentials(caller) : credentials.createInsecure(), {
+    ...(caller && { 'grpc.ssl_target_name_override': sdk.ANY_NODE }),
+    ...channel,
     'grpc.use_local_subchannel_pool': 1,
     'grpc.enable_retries': 0,
     'grpc.max_receive_message_length': sdk.MESSAGE_BYTES_MAX,
@@ -59,9 +68,10 @@ export async function worldOf(t: TestContext, options: WorldOptions = {}): Promi
   t.after(async () => {
     client.close();
     await server.close();
+    for (const identity of [own, caller]) identity?.close();
   });
   const [partition] = node.partitions;
-  return { node, partition: partition ?? assert.fail(), server, client, events };
+  return { node, partition: partition ?? assert.fail(), server, client, events, caller };
 }
 
 export interface Failure {

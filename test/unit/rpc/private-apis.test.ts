@@ -2,8 +2,8 @@
 // either means that the private API has changed.
 import assert from 'node:assert/strict';
 import { EventEmitter, once } from 'node:events';
-import { connect as connectHttp2, constants } from 'node:http2';
-import { connect } from 'node:net';
+import { connect as connectHttp2, constants, createServer, type ServerHttp2Stream } from 'node:http2';
+import { type AddressInfo, connect } from 'node:net';
 import { type TestContext, test } from 'node:test';
 import { TLSSocket } from 'node:tls';
 import { gzipSync } from 'node:zlib';
@@ -23,6 +23,7 @@ import { http2StreamOf } from '../../../rpc/limits/base-call.ts';
 import { patchCall } from '../../../rpc/limits/incoming-messages.ts';
 import { applyCredentials } from '../../../rpc/peers/peer-socket.ts';
 import { listen } from '../../../rpc/server-options.ts';
+import { isWriting, socketOf } from '../../../rpc/session-socket.ts';
 import { accessBy } from '../../../rpc/tls/access.ts';
 import { peerCredentials } from '../../../rpc/tls/node-name.ts';
 import { tlsServerCredentials } from '../../../rpc/tls/server-credentials.ts';
@@ -114,6 +115,31 @@ test('http2StreamOf finds the stream of a call behind an interceptor', async (t)
   const client = new Client(address, credentials.createInsecure(), { 'grpc.enable_http_proxy': 0 });
   t.after(() => client.close());
   await assert.rejects(client.makeServerStreamRequest(PATH, same, same, Buffer.of(1)).toArray(), { code: status.RESOURCE_EXHAUSTED });
+});
+
+test('socketOf returns a socket that can be destroyed, and isWriting tells whether its write is blocked', async (t) => {
+  const bytes = 64 * 1024 * 1024;
+  const server = createServer({ maxSessionMemory: 1_000 }).listen(0, '127.0.0.1');
+  t.after(() => server.close());
+  await once(server, 'listening');
+  const { port } = server.address() as AddressInfo;
+  const session = connectHttp2(`http://127.0.0.1:${port}`, { settings: { initialWindowSize: bytes } }).on('error', () => undefined);
+  t.after(() => session.destroy());
+  await once(session, 'localSettings');
+  session.setLocalWindowSize(bytes);
+  const response = session.request().on('error', () => undefined);
+  const [stream] = (await once(server, 'stream')) as [ServerHttp2Stream];
+  const socket = socketOf(stream.session ?? assert.fail());
+  assert.equal(isWriting(socket), false);
+  stream.on('error', () => undefined).respond();
+  stream.write(Buffer.alloc(bytes));
+  // The client shares this thread, so it reads nothing before the write has filled the buffers of the kernel.
+  await new Promise((resolve) => process.nextTick(setImmediate, resolve));
+  assert.equal(isWriting(socket), true);
+  response.resume();
+  await until(() => !isWriting(socket));
+  socket.destroy();
+  await until(() => session.destroyed);
 });
 
 test('holdOneMessage lowers the buffer of a grpc-js stream to one message, and loses none', async (t) => {

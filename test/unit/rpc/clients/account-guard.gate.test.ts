@@ -11,11 +11,8 @@ import type { SubmitResult } from '../../../../consensus/vocabulary/types.ts';
 import type { LimitsRole } from '../../../../rpc/clients/account-guard.ts';
 import { callerOf } from '../../../../rpc/clients/caller.ts';
 import { CLIENT_ROLES } from '../../../../rpc/clients/client-roles.ts';
-import { ClientServer } from '../../../../rpc/clients/client-server.ts';
-import type { RpcEvent } from '../../../../rpc/events.ts';
 import { accessBy } from '../../../../rpc/tls/access.ts';
 import type { Connections } from '../../../../rpc/tls/connections.ts';
-import { tlsServerCredentials } from '../../../../rpc/tls/server-credentials.ts';
 import { Authority } from '../../../support/certificates.ts';
 import {
   callUnary,
@@ -27,7 +24,6 @@ import {
   type World,
   worldOf,
 } from '../../../support/client-world.ts';
-import { FakeNode } from '../../../support/fake-node.ts';
 import { Cleanups, until } from '../../../support/processes.ts';
 import { reencode } from '../../../support/reencode.ts';
 import { decodeSubmitRequest } from '../../../support/submit-request.ts';
@@ -67,21 +63,9 @@ before(async () => {
 });
 after(() => cleanups.run());
 
-async function tlsWorldOf(t: TestContext, role: string, options: { limitsRole?: LimitsRole } = {}, party?: OnBehalfOf): Promise<World> {
-  const identityOf = (name: string) => sdk.TlsIdentity.open(certificates.get(name) ?? assert.fail());
-  const events: RpcEvent[] = [];
-  const log = (event: RpcEvent): void => void events.push(event);
-  const credentials = tlsServerCredentials(await identityOf('node'), accessBy(CLIENT_ROLES, log));
-  const server = await ClientServer.listen({ address: '127.0.0.1:0', credentials, log, waitingFor: () => '', ...options });
-  const node = new FakeNode();
-  server.serve(node);
-  const channel = { 'grpc.ssl_target_name_override': sdk.ANY_NODE, ...proxyOptionsOf(party) };
-  const client = new Client(`127.0.0.1:${server.port}`, sdk.dialCredentials(await identityOf(role)), channel);
-  t.after(async () => {
-    client.close();
-    await server.close();
-  });
-  return { node, partition: node.partitions[0] ?? assert.fail(), server, client, events };
+function tlsWorldOf(t: TestContext, role: string, options: { limitsRole?: LimitsRole } = {}, party?: OnBehalfOf): Promise<World> {
+  const tls = { node: certificates.get('node') ?? assert.fail(), caller: certificates.get(role) ?? assert.fail() };
+  return worldOf(t, { ...options, tls, channel: proxyOptionsOf(party) });
 }
 
 const withOperations = (...accountOperations: Operation[]): Buffer =>

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { type ClientHttp2Session, type ClientHttp2Stream, connect, constants } from 'node:http2';
 import { type AddressInfo, connect as connectTcp, createServer, type Socket } from 'node:net';
 import { pipeline } from 'node:stream';
-import { type TestContext, test } from 'node:test';
+import { after, type TestContext, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import * as sdk from '@ledgerline/client/internal';
 import type { PartitionService } from '../../../../consensus/ports/service.ts';
@@ -16,6 +16,7 @@ import {
   TAIL_READ_BYTES_MAX,
 } from '../../../../consensus/vocabulary/limits.ts';
 import { reflectionService } from '../../../../rpc/clients/reflection.ts';
+import { Authority } from '../../../support/certificates.ts';
 import {
   bigEntry,
   callUnary,
@@ -36,6 +37,12 @@ const tailOf = (at: number) => [
   sdk.encodeTailRequest({ hello: HELLO, partition: 1, fromOffset: 1 + 4 * at, toOffset: undefined, filter: undefined }),
 ];
 
+const authority = await Authority.make({ after });
+const certificates = {
+  node: await authority.issue('/O=ledgerline-node/CN=n1'),
+  caller: await authority.issue('/O=ledgerline-reader/CN=reports'),
+};
+
 interface Calls {
   readonly path: string;
   readonly count: number;
@@ -43,12 +50,13 @@ interface Calls {
 }
 
 /** Opens calls on a connection with a receive window of zero, so the first response of each stays unsent. */
-async function openStalled(t: TestContext, { server }: World, calls: Calls): Promise<void> {
-  openCalls(await connectTo(t, server.port, 0), calls);
+async function openStalled(t: TestContext, world: World, calls: Calls): Promise<void> {
+  openCalls(await connectTo(t, world, 0), calls);
 }
 
-async function connectTo(t: TestContext, port: number, windowBytes: number): Promise<ClientHttp2Session> {
-  const session = connect(`http://127.0.0.1:${port}`, { settings: { initialWindowSize: windowBytes } }).on('error', () => undefined);
+async function connectTo(t: TestContext, { server, caller }: World, windowBytes: number, port = server.port): Promise<ClientHttp2Session> {
+  const options = { ...caller?.options, checkServerIdentity: () => undefined, settings: { initialWindowSize: windowBytes } };
+  const session = connect(`${caller ? 'https' : 'http'}://127.0.0.1:${port}`, options).on('error', () => undefined);
   t.after(() => session.destroy());
   await once(session, 'localSettings');
   session.setLocalWindowSize(1024 * MiB);
@@ -102,54 +110,57 @@ async function openBlocked(t: TestContext, world: World, count: number): Promise
   await once(proxy.listen(0, '127.0.0.1'), 'listening');
   t.after(() => proxy.close());
   // The window ends inside each response.
-  const session = await connectTo(t, (proxy.address() as AddressInfo).port, 700_000);
+  const session = await connectTo(t, world, 700_000, (proxy.address() as AddressInfo).port);
   upstream.unpipe().pause();
   openCalls(session, { path: sdk.ledgerService.tail.path, count, requestsOf: tailOf });
   return upstream;
 }
 
-test('a connection is closed if its socket is still writing the response of an aborted call', async (t) => {
-  const world = await worldOf(t);
-  serveLog(world, bigEntry);
-  const upstream = await openBlocked(t, world, 60);
-  await until(() => world.server.openStreams().length === 60);
-  await settle(world);
-  await openStalled(t, world, { path: sdk.ledgerService.tail.path, count: 10, requestsOf: tailOf });
-  await until(() => abortedCalls(world).length > 10 && world.server.openStreams().length <= 10);
-  upstream.resume();
-  await until(() => upstream.destroyed);
-});
-
-test('the server keeps running when blocked clients read again and disconnect after their calls were aborted', async (t) => {
-  for (let rounds = 0; rounds < 2; rounds++) {
-    const world = await worldOf(t);
+for (const [transport, tls] of Object.entries({ plaintext: undefined, TLS: certificates })) {
+  test(`${transport}: a connection is closed if its socket is still writing the response of an aborted call`, async (t) => {
+    const world = await worldOf(t, { tls });
     serveLog(world, bigEntry);
-    const sockets = await Promise.all([1, 2, 3].map(() => openBlocked(t, world, 40)));
+    const upstream = await openBlocked(t, world, 60);
+    await until(() => world.server.openStreams().length === 60);
+    await settle(world);
+    await openStalled(t, world, { path: sdk.ledgerService.tail.path, count: 10, requestsOf: tailOf });
+    await until(() => abortedCalls(world).length > 10 && world.server.openStreams().length <= 10);
+    upstream.resume();
+    await until(() => upstream.destroyed);
+  });
+
+  test(`${transport}: the server keeps running when blocked clients read again and disconnect after their calls were aborted`, async (t) => {
+    for (let rounds = 0; rounds < 2; rounds++) {
+      const world = await worldOf(t, { tls });
+      serveLog(world, bigEntry);
+      const sockets = await Promise.all([1, 2, 3].map(() => openBlocked(t, world, 40)));
+      await until(() => abortedCalls(world).length > 0);
+      await sleep(1.5 * CLIENT_SUSPEND_MS);
+      for (const socket of sockets) socket.resume();
+      await settle(world);
+      for (const socket of sockets) socket.destroy();
+      await until(() => world.server.openStreams().length === 0);
+    }
+  });
+
+  test(`${transport}: a connection that delivers the resets of its aborted calls stays open`, async (t) => {
+    const world = await worldOf(t, { tls });
+    serveLog(world, bigEntry);
+    const session = await connectTo(t, world, 0);
+    openCalls(session, { path: sdk.ledgerService.tail.path, count: 70, requestsOf: tailOf });
     await until(() => abortedCalls(world).length > 0);
     await sleep(1.5 * CLIENT_SUSPEND_MS);
-    for (const socket of sockets) socket.resume();
     await settle(world);
-    for (const socket of sockets) socket.destroy();
-    await until(() => world.server.openStreams().length === 0);
-  }
-});
-
-test('a connection that delivers the resets of its aborted calls stays open', async (t) => {
-  const world = await worldOf(t);
-  serveLog(world, bigEntry);
-  const session = await connectTo(t, world.server.port, 0);
-  openCalls(session, { path: sdk.ledgerService.tail.path, count: 70, requestsOf: tailOf });
-  await until(() => abortedCalls(world).length > 0);
-  await settle(world);
-  assert.equal(session.destroyed, false);
-  assert.ok(world.server.openStreams().length > 0);
-});
+    assert.equal(session.destroyed, false);
+    assert.ok(world.server.openStreams().length > 0);
+  });
+}
 
 test('a connection accepts calls after its client has cancelled 120 MiB of unsent responses', async (t) => {
   const world = await worldOf(t);
   serveLog(world, bigEntry);
   // The window admits the hello, so the first entry of each tail is being sent when the tail is cancelled.
-  const session = await connectTo(t, world.server.port, 1_000);
+  const session = await connectTo(t, world, 1_000);
   for (let rounds = 0; rounds < 4; rounds++) {
     const streams = openCalls(session, { path: sdk.ledgerService.tail.path, count: 30, requestsOf: tailOf });
     await until(() => streams.every(({ readableLength, closed }) => readableLength >= 1_000 || closed));
@@ -163,7 +174,7 @@ test("stalled tails do not abort their client's submit stream, although it is la
   const world = await worldOf(t);
   serveLog(world, bigEntry);
   const { path } = sdk.ledgerService.submit;
-  const session = await connectTo(t, world.server.port, MiB);
+  const session = await connectTo(t, world, MiB);
   const submit = session.request({ ':method': 'POST', ':path': path, 'content-type': 'application/grpc' }).on('error', () => undefined);
   const unfinished = Buffer.concat(framed(Buffer.alloc(4 * MiB))).subarray(0, -1);
   await new Promise((resolve) => submit.write(unfinished, resolve));
