@@ -18,11 +18,17 @@ function reset(stream: ServerHttp2Stream): void {
   if (socket === undefined || !isWriting(socket)) return;
   // Without TLS, the socket writes directly from the stream's buffers, which can now be freed. With TLS, it writes from
   // a copy, which no limit counts. That write gets some time, because TLS never completes one immediately.
-  if ('encrypted' in socket) setTimeout(closeIfStalled, CLIENT_SUSPEND_MS, socket, socket.bytesWritten).unref();
+  if ('encrypted' in socket) closeIfWriteLasts(socket);
   else socket.destroy();
 }
 
-/** `bytesWritten` grows when a write starts, and HTTP/2 starts one only after the previous one has completed. */
-function closeIfStalled(socket: Socket, bytesWritten: number | undefined): void {
-  if (isWriting(socket) && socket.bytesWritten === bytesWritten) socket.destroy();
+/** A later write may last, because it has only the data of open calls, which are counted. */
+function closeIfWriteLasts(socket: Socket): void {
+  // This grows when a write starts, and HTTP/2 has only one write in progress.
+  const { bytesWritten } = socket;
+  const check = (): void => {
+    if (isWriting(socket) && socket.bytesWritten === bytesWritten) socket.destroy();
+  };
+  // After a pause of the process, timers run before finished writes are reported.
+  setTimeout(() => setImmediate(check), CLIENT_SUSPEND_MS).unref();
 }
